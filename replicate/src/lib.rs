@@ -1,0 +1,1 @@
+//! Raft groups over a shared transport and a shared disk.
