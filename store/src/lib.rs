@@ -13,6 +13,7 @@
 pub mod contract;
 mod error;
 mod file;
+mod frames;
 mod index;
 mod log;
 mod memory;
@@ -28,3 +29,9 @@ pub use memory::{MemoryLog, MemorySnapshots};
 pub use proto::LogId;
 pub use sled::SledLog;
 pub use snapshot::{Loaded, Snapshot, SnapshotStore};
+
+/// What a log of another shape needs around sled, too.
+pub mod parts {
+    pub use crate::frames::Frames;
+    pub use crate::sled::database::{check_space, open_sled};
+}

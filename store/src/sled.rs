@@ -6,7 +6,7 @@
 //! read   ─▶ sled has all that is durable? ─▶ blocking pool ─▶ sled
 //! ```
 
-mod database;
+pub(crate) mod database;
 mod journal;
 mod layout;
 mod reading;

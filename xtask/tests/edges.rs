@@ -21,6 +21,7 @@ const EDGES: &[(&str, &[&str])] = &[
     ("translate", &["proto", "lookup", "engine"]),
     ("shard", &["proto", "store", "translate"]),
     ("distribute", &["proto", "lookup"]),
+    ("replicate", &["store"]),
     ("agent", &["proto", "lookup", "ingest", "distribute"]),
     ("loadtest", &["proto", "lookup", "ingest", "store", "translate", "distribute"]),
     ("fleetgate", &["proto", "lookup", "ingest", "store", "translate", "shard", "distribute", "agent"]),

@@ -234,9 +234,11 @@ fn start(dir: &Path) -> Result<(Open, LogId, Revision), Error> {
     })
 }
 
+/// Opens sled in a directory that the caller has locked.
+///
 /// Threads of sled may hold its file for a moment after the last handle is gone, above all after a failed
 /// write, and give no sign when they let go; our own lock says that nobody else has it.
-fn open_sled(config: &sled::Config) -> sled::Result<sled::Db> {
+pub fn open_sled(config: &sled::Config) -> sled::Result<sled::Db> {
     for _ in 0..LOCK_TRIES {
         match config.open() {
             Err(error) if held(&error) => thread::sleep(LOCK_PAUSE),
@@ -307,7 +309,8 @@ fn out_of_space(error: &io::Error) -> bool {
     matches!(error.kind(), ErrorKind::StorageFull | ErrorKind::QuotaExceeded)
 }
 
-fn check_space(dir: &Path, bytes: usize) -> Result<(), Error> {
+/// Fails with [`Error::Full`] if sled, after taking so many bytes, would have less than its reserve.
+pub fn check_space(dir: &Path, bytes: usize) -> Result<(), Error> {
     // sled rewrites the pages that it touches.
     let needed = RESERVE_BYTES + 2 * bytes as u64;
     // A file system that cannot say how much is free is left to fail by itself.

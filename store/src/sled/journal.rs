@@ -11,41 +11,28 @@
 //! the log's identity and the frame's first revision, so what is left of an earlier round, or of another log, is no
 //! frame of this one.
 
-use std::{fs::File, io, os::unix::fs::FileExt, path::Path};
+use std::{io, path::Path};
 
 use proto::{Event, Revision};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use crate::{
     Error, LogId,
+    frames::Frames,
     record::{self, Prepared},
 };
-
-/// Size of the file, all of it written once: then a sync need not wait for the file system's own journal.
-const BYTES: usize = 1 << 20;
-const HEADER: usize = 12;
 
 /// A file of frames.
 #[derive(Debug)]
 pub(super) struct Journal {
-    file: File,
+    frames: Frames,
     identity: LogId,
-    /// Where the next frame begins.
-    at: usize,
 }
 
 impl Journal {
     /// Opens the one of a log, or makes it.
     pub(super) fn open(dir: &Path, identity: LogId) -> io::Result<Journal> {
-        let file =
-            File::options().create(true).truncate(false).read(true).write(true).open(dir.join("journal"))?;
-        if file.metadata()?.len() != BYTES as u64 {
-            file.write_all_at(&vec![0; BYTES], 0)?;
-            file.set_len(BYTES as u64)?;
-            file.sync_all()?;
-            File::open(dir)?.sync_all()?;
-        }
-        Ok(Journal { file, identity, at: 0 })
+        Ok(Journal { frames: Frames::open(dir)?, identity })
     }
 
     /// The events that follow a revision.
@@ -53,12 +40,12 @@ impl Journal {
     /// # Errors
     /// If the file cannot be read, or a later version wrote it.
     pub(super) fn recover(&self, dir: &Path, head: Revision) -> Result<Vec<Event>, Error> {
-        let mut bytes = vec![0; BYTES];
-        self.file
-            .read_exact_at(&mut bytes, 0)
+        let bytes = self
+            .frames
+            .read()
             .map_err(|error| Error::Directory { dir: dir.to_owned(), reason: error.to_string() })?;
         let (mut rest, mut last, mut events) = (&bytes[..], head, Vec::new());
-        while let Some((mut records, after)) = self.frame(rest, last.next()) {
+        while let Some((mut records, after)) = Frames::split(rest, self.seed(last.next())) {
             while !records.is_empty() {
                 last = last.next();
                 let length = record::record_length(records, last)?;
@@ -71,44 +58,25 @@ impl Journal {
         Ok(events)
     }
 
-    /// The records of the frame that these bytes begin with, and what follows it.
-    fn frame<'a>(&self, bytes: &'a [u8], first: Revision) -> Option<(&'a [u8], &'a [u8])> {
-        let (header, rest) = bytes.split_at_checked(HEADER)?;
-        let checksum = u64::from_be_bytes(header[..8].try_into().ok()?);
-        let length = u32::from_be_bytes(header[8..].try_into().ok()?) as usize;
-        let (records, rest) = rest.split_at_checked(length)?;
-        (length > 0 && checksum == self.checksum(records, first)).then_some((records, rest))
-    }
-
-    fn checksum(&self, records: &[u8], first: Revision) -> u64 {
+    fn seed(&self, first: Revision) -> u64 {
         // A record's own checksum is seeded with a revision, too: it must not pass for a frame's.
-        xxh3_64_with_seed(records, xxh3_64_with_seed(&self.identity.0.to_be_bytes(), first.0))
+        xxh3_64_with_seed(&self.identity.0.to_be_bytes(), first.0)
     }
 
     /// Makes events durable, the first of which has this revision; false if there is no room for them.
     pub(super) fn append(&mut self, first: Revision, events: &[Prepared]) -> io::Result<bool> {
-        let mut frame = vec![0; HEADER];
+        let mut frame = Vec::new();
         let mut revision = first;
         for event in events {
             frame.extend(event.record(revision));
             revision = revision.next();
         }
-        if self.at + frame.len() > BYTES {
-            return Ok(false);
-        }
-        let checksum = self.checksum(&frame[HEADER..], first);
-        let length = (frame.len() - HEADER) as u32;
-        frame[..8].copy_from_slice(&checksum.to_be_bytes());
-        frame[8..HEADER].copy_from_slice(&length.to_be_bytes());
-        self.file.write_all_at(&frame, self.at as u64)?;
-        self.file.sync_data()?;
-        self.at += frame.len();
-        Ok(true)
+        self.frames.append(&frame, self.seed(first))
     }
 
     /// Sled has all of it.
     pub(super) fn rewind(&mut self) {
-        self.at = 0;
+        self.frames.rewind();
     }
 }
 
@@ -118,8 +86,8 @@ mod tests {
 
     use proto::{Event, Revision};
 
-    use super::{HEADER, Journal};
-    use crate::{LogId, contract::upsert, record::Prepared};
+    use super::Journal;
+    use crate::{LogId, contract::upsert, frames::HEADER, record::Prepared};
 
     fn prepared(events: &[Event]) -> Vec<Prepared> {
         events.iter().map(|event| Prepared::new(event).unwrap()).collect()
@@ -151,16 +119,16 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let mut journal = Journal::open(dir.path(), LogId(7)).unwrap();
         journal.append(Revision(1), &prepared(&events(&["a"]))).unwrap();
-        let end = journal.at;
+        let end = journal.frames.at;
         journal.append(Revision(2), &prepared(&events(&["b", "c"]))).unwrap();
         let whole = events(&["a", "b", "c"]);
         assert_eq!(journal.recover(dir.path(), Revision::NONE).unwrap(), whole);
-        for at in [end, end + 8, end + HEADER, journal.at - 1] {
+        for at in [end, end + 8, end + HEADER, journal.frames.at - 1] {
             let mut byte = [0];
-            journal.file.read_exact_at(&mut byte, at as u64).unwrap();
-            journal.file.write_all_at(&[byte[0] ^ 1], at as u64).unwrap();
+            journal.frames.file.read_exact_at(&mut byte, at as u64).unwrap();
+            journal.frames.file.write_all_at(&[byte[0] ^ 1], at as u64).unwrap();
             assert_eq!(journal.recover(dir.path(), Revision::NONE).unwrap(), whole[..1], "at {at}");
-            journal.file.write_all_at(&byte, at as u64).unwrap();
+            journal.frames.file.write_all_at(&byte, at as u64).unwrap();
         }
     }
 
