@@ -84,4 +84,31 @@ pub enum Error {
     /// The log is shutting down.
     #[error("the event log is closed")]
     Closed,
+    /// NATS does not answer, or cannot do it now. What was to be written may be stored or not.
+    #[error(
+        "NATS is not available: {reason}; if this lasts, see to its servers and to this user's permissions"
+    )]
+    Unavailable {
+        /// What was asked, and what came of it.
+        reason: String,
+    },
+    /// NATS, or what it holds, does not suit this fleet. An operator must act.
+    #[error("NATS cannot be used: {reason}")]
+    Unsuitable {
+        /// What is wrong and what to do.
+        reason: String,
+    },
+    /// The stream was deleted, was made anew or went back.
+    #[error("stream {stream} no longer holds what it held: start from its current state")]
+    Replaced {
+        /// Its name.
+        stream: String,
+    },
+}
+
+impl Error {
+    /// Whether it passes without an operator: try again, after [`Error::Replaced`] from the current state.
+    pub fn is_passing(&self) -> bool {
+        matches!(self, Error::Unavailable { .. } | Error::Replaced { .. })
+    }
 }

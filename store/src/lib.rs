@@ -5,7 +5,8 @@
 //!            (truth)                                      (disposable: rebuilt from the log)
 //! ```
 //!
-//! [`EventLog`] says what a log must do; [`SledLog`] keeps it in a directory, [`MemoryLog`] in memory.
+//! [`EventLog`] says what a log must do; [`SledLog`] keeps it in a directory, [`MemoryLog`] in memory,
+//! [`jetstream`] in NATS.
 //! [`SnapshotStore`] saves a reader's state, so that a restart reads only what came after it. Both traits
 //! have a suite of tests that every implementation must pass: `contract`, behind the feature `test-util`.
 
@@ -15,6 +16,7 @@ mod error;
 mod file;
 mod frames;
 mod index;
+pub mod jetstream;
 mod log;
 mod memory;
 mod record;

@@ -7,6 +7,8 @@ mod contract;
 mod crash;
 #[path = "store/disk.rs"]
 mod disk;
+#[path = "store/jetstream/mod.rs"]
+mod jetstream;
 #[path = "store/model.rs"]
 mod model;
 #[path = "store/snapshot.rs"]

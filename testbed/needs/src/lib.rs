@@ -8,9 +8,13 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+mod nats;
 mod skip;
 
+pub use nats::Nats;
 pub use skip::{SKIPS, skip};
+
+const NATS_SERVER: &str = "nats-server-2.15.2/nats-server";
 
 /// Programs of a test bed, below `.tools/`; the last is the folder of the Gateway API's definitions.
 const BED: [&str; 8] = [
@@ -20,7 +24,7 @@ const BED: [&str; 8] = [
     "bin/kubectl",
     "bin/helm",
     "gateway-api-1.7.0/echo-basic",
-    "nats-server-2.15.2/nats-server",
+    NATS_SERVER,
     "gateway-api-1.7.0/crds",
 ];
 
@@ -40,6 +44,11 @@ pub fn envoy() -> Option<PathBuf> {
         named.filter(|path| path.is_file()),
         "FLEETGATE_ENVOY names no Envoy: set it to the path of one, or run `cargo xtask test`",
     )
+}
+
+/// The program that [`Nats`] starts.
+pub fn nats_server() -> Option<PathBuf> {
+    tool(NATS_SERVER)
 }
 
 /// The rights of root.

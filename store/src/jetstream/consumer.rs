@@ -1,0 +1,254 @@
+//! Reading a stream in order, by pull consumers that are thrown away at the first doubt.
+
+use std::time::Duration;
+
+use async_nats::{HeaderMap, Message, StatusCode, Subscriber};
+use bytes::Bytes;
+use futures_util::StreamExt;
+use proto::{Partition, Revision};
+use serde_json::json;
+
+use super::api::{Stream, number, unavailable};
+use super::subject::decode;
+use crate::Error;
+use crate::log::{Entry, random_identity};
+
+/// A pull ends after this, which shows that the consumer lives.
+const EXPIRY: Duration = Duration::from_secs(1);
+/// A consumer that says nothing for this long is given up.
+const SILENCE: Duration = Duration::from_secs(3);
+/// The server removes a consumer that nobody pulls from.
+const ABANDONED: Duration = Duration::from_secs(30);
+const PULL_MESSAGES: usize = 512;
+/// Many pulls share a connection, which the server cuts at 64 MB of backlog.
+const PULL_BYTES: usize = 1 << 20;
+
+/// A message of a stream.
+pub(super) struct Stored {
+    pub(super) sequence: u64,
+    /// When the server stored it.
+    pub(super) unix_nanos: u64,
+    pub(super) message: Message,
+}
+
+impl Stored {
+    pub(super) fn entry(&self, partition: Partition) -> Option<Entry> {
+        Some((Revision(self.sequence), decode(partition, &self.message.subject, &self.message.payload)?))
+    }
+}
+
+/// Where a consumer starts.
+#[derive(Clone, Copy)]
+pub(super) enum Start {
+    After(u64),
+    LastPerSubject,
+}
+
+/// The messages of a stream that some filters match; all without filters.
+#[derive(Clone, Copy)]
+pub(super) struct Selection<'a> {
+    pub(super) stream: &'a Stream,
+    pub(super) filters: &'a [String],
+    /// The consumer's name, where permissions allow only one.
+    pub(super) name: Option<&'a str>,
+}
+
+impl<'a> Selection<'a> {
+    pub(super) fn new(stream: &'a Stream, filters: &'a [String]) -> Self {
+        Selection { stream, filters, name: None }
+    }
+
+    pub(super) async fn consume(self, start: Start) -> Result<Consumer, Error> {
+        let stream = self.stream;
+        let name = match self.name {
+            Some(name) => name.to_owned(),
+            None => random_identity().map_err(unavailable)?.to_string(),
+        };
+        let path = format!("{}.{name}", stream.name);
+        if self.name.is_some() {
+            // Nobody answers for one on a dead server. If the old one stays, its count of deliveries tells.
+            let subject = format!("$JS.API.CONSUMER.DELETE.{path}");
+            let _ = stream.request(subject, HeaderMap::new(), Bytes::new(), SILENCE).await;
+        }
+        let mut config = json!({
+            "name": name, "ack_policy": "none", "deliver_policy": "last_per_subject",
+            "num_replicas": 1, "mem_storage": true, "inactive_threshold": ABANDONED.as_nanos() as u64,
+        });
+        if let Start::After(sequence) = start {
+            config["deliver_policy"] = json!("by_start_sequence");
+            config["opt_start_seq"] = json!(sequence + 1);
+        }
+        let mut subject = format!("$JS.API.CONSUMER.CREATE.{path}");
+        if let [filter] = self.filters {
+            config["filter_subject"] = json!(filter);
+            subject = format!("{subject}.{filter}");
+        } else {
+            config["filter_subjects"] = json!(self.filters);
+        }
+        let body = json!({ "stream_name": stream.name, "config": config, "action": "create" });
+        let made = stream.request(subject, HeaderMap::new(), body.to_string().into(), SILENCE).await?.ok()?;
+        if number(&made["delivered"]["consumer_seq"]) > 0 {
+            return Err(unavailable(format!("consumer {path} is in use")));
+        }
+        let inbox = stream.client.new_inbox();
+        let messages = stream.client.subscribe(inbox.clone()).await.map_err(unavailable)?;
+        let (pending, is_named) = (number(&made["num_pending"]), self.name.is_some());
+        Ok(Consumer {
+            stream: stream.clone(),
+            path,
+            is_named,
+            start,
+            inbox,
+            messages,
+            asked: 0,
+            delivered: 0,
+            pending,
+        })
+    }
+
+    /// Gives messages to `take` while it says true, up to the end. The consumer may sit on a replica that is behind:
+    /// `known` is the sequence of a message that the leader has, and the end is not before it.
+    pub(super) async fn scan(
+        self,
+        mut after: u64,
+        known: u64,
+        mut take: impl FnMut(Stored) -> bool,
+    ) -> Result<(), Error> {
+        let mut consumer = self.consume(Start::After(after)).await?;
+        while after < known || consumer.pending > 0 {
+            let stored = consumer.due().await?;
+            if stored.sequence > after {
+                after = stored.sequence;
+                if !take(stored) {
+                    break;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Gives the last message of each subject to `take`, and maybe earlier ones, in order.
+    pub(super) async fn scan_newest(self, known: u64, mut take: impl FnMut(Stored)) -> Result<(), Error> {
+        if known == 0 {
+            return Ok(());
+        }
+        let mut consumer = self.consume(Start::LastPerSubject).await?;
+        let mut after = 0;
+        while consumer.pending > 0
+            && let Ok(Some(stored)) = consumer.next().await
+        {
+            after = stored.sequence;
+            take(stored);
+        }
+        // Such a consumer's count is not to be relied on while old versions are dropped; a plain one finds the end.
+        // It also takes over after an error.
+        self.scan(after, known, |stored| {
+            take(stored);
+            true
+        })
+        .await
+    }
+}
+
+pub(super) struct Consumer {
+    stream: Stream,
+    /// `<stream>.<consumer>`.
+    path: String,
+    is_named: bool,
+    start: Start,
+    inbox: String,
+    messages: Subscriber,
+    /// Messages that the current pull may still bring.
+    asked: usize,
+    delivered: u64,
+    pending: u64,
+}
+
+impl Consumer {
+    /// The next message; `None` if a whole pull brought none. It can be cancelled. After an error, messages may be
+    /// lost: the reader makes another consumer from its own position.
+    pub(super) async fn next(&mut self) -> Result<Option<Stored>, Error> {
+        loop {
+            let message = tokio::time::timeout(SILENCE, self.receive()).await;
+            let message = message.map_err(|_| self.failed("it is silent"))??;
+            if let Some([sequence, delivered, unix_nanos, pending]) =
+                message.reply.as_deref().and_then(position)
+            {
+                if delivered <= self.delivered {
+                    continue;
+                }
+                if delivered != self.delivered + 1 {
+                    return Err(self.failed("a message was lost on the way"));
+                }
+                (self.delivered, self.pending, self.asked) = (delivered, pending, self.asked - 1);
+                return Ok(Some(Stored { sequence, unix_nanos, message }));
+            }
+            let said = message.description.as_deref().unwrap_or("it is gone");
+            if said == "Batch Completed" {
+                continue;
+            }
+            if message.status != Some(StatusCode::TIMEOUT) && !said.contains("MaxBytes") {
+                return Err(self.failed(said));
+            }
+            if std::mem::take(&mut self.asked) == PULL_MESSAGES {
+                return Ok(None);
+            }
+        }
+    }
+
+    /// The next message, where there must be one.
+    pub(super) async fn due(&mut self) -> Result<Stored, Error> {
+        for _ in 0..2 {
+            if let Some(stored) = self.next().await? {
+                return Ok(stored);
+            }
+        }
+        Err(self.failed("it stays behind its stream"))
+    }
+
+    async fn receive(&mut self) -> Result<Message, Error> {
+        if self.asked == 0 {
+            let client = &self.stream.client;
+            let bytes = PULL_BYTES + client.max_payload();
+            let pull = match self.start {
+                Start::After(_) => {
+                    json!({ "batch": PULL_MESSAGES, "max_bytes": bytes, "expires": EXPIRY.as_nanos() as u64 })
+                }
+                // nats-server 2.15 silently skips a subject when such a pull ends by size or by time.
+                Start::LastPerSubject => json!({ "batch": PULL_MESSAGES }),
+            };
+            let subject = format!("$JS.API.CONSUMER.MSG.NEXT.{}", self.path);
+            client
+                .publish_with_reply(subject, self.inbox.clone(), pull.to_string().into())
+                .await
+                .map_err(unavailable)?;
+            self.asked = PULL_MESSAGES;
+        }
+        self.messages.next().await.ok_or(Error::Closed)
+    }
+
+    fn failed(&self, reason: &str) -> Error {
+        unavailable(format!("consumer {}: {reason}", self.path))
+    }
+}
+
+impl Drop for Consumer {
+    fn drop(&mut self) {
+        // A late delete would hit the next consumer of the same name.
+        if !self.is_named
+            && let Ok(runtime) = tokio::runtime::Handle::try_current()
+        {
+            let (stream, subject) = (self.stream.clone(), format!("$JS.API.CONSUMER.DELETE.{}", self.path));
+            runtime
+                .spawn(async move { stream.request(subject, HeaderMap::new(), Bytes::new(), SILENCE).await });
+        }
+    }
+}
+
+/// Stream sequence, consumer sequence, time and messages pending, from either form of a `$JS.ACK` subject.
+fn position(reply: &str) -> Option<[u64; 4]> {
+    let tokens: Vec<_> = reply.strip_prefix("$JS.ACK.")?.split('.').collect();
+    let first = if tokens.len() == 7 { 3 } else { 5 };
+    let at = |index: usize| tokens.get(first + index)?.parse().ok();
+    Some([at(0)?, at(1)?, at(2)?, at(3)?])
+}
