@@ -11,10 +11,14 @@ use proto::{ArcStr, ClusterId, Kind, ResourceKey};
 use crate::listen::{Listen, loopback};
 
 mod check;
+mod hub_access;
+mod membership;
 mod server;
 mod watched;
 
 pub(crate) use check::{Check, Version};
+pub(crate) use hub_access::HubAccess;
+pub(crate) use membership::{ClusterCommand, HubCommand, Init};
 pub(crate) use server::Server;
 use watched::Watched;
 
@@ -53,6 +57,12 @@ pub(crate) enum Command {
     Log(Log),
     /// Show how the xDS resources differ between two revisions
     Diff(Diff),
+    /// Set up the hub of a fleet
+    #[command(subcommand, after_help = "Examples:\n  fleetgate hub init --dir ./hub")]
+    Hub(HubCommand),
+    /// Let clusters join a fleet, list and remove them
+    #[command(subcommand, after_help = "Examples:\n  fleetgate cluster join east --ttl 15m")]
+    Cluster(ClusterCommand),
     /// Print completions for a shell
     #[command(after_help = "Examples:
   source <(fleetgate completions bash)

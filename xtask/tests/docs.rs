@@ -8,8 +8,16 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// Crates that have metrics.
-const SOURCES: &[&str] =
-    &["agent/src", "distribute/src", "fleetgate/src", "ingest/src", "store/src", "translate/src"];
+const SOURCES: &[&str] = &[
+    "agent/src",
+    "distribute/src",
+    "fleetgate/src",
+    "identity/src",
+    "ingest/src",
+    "rpc/src",
+    "store/src",
+    "translate/src",
+];
 
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap().to_owned()
@@ -32,8 +40,19 @@ fn every_flag_of_every_command_is_in_the_manual() {
     let Some(fleetgate) = needs::built("fleetgate") else { return };
     let manual = manual();
     let mut missing = Vec::new();
-    for command in ["standalone", "translate", "bootstrap", "get", "log", "diff", "check", "version"] {
-        let output = Command::new(&fleetgate).args([command, "--help"]).output().unwrap();
+    for command in [
+        "standalone",
+        "translate",
+        "bootstrap",
+        "get",
+        "log",
+        "diff",
+        "check",
+        "version",
+        "hub init",
+        "cluster join",
+    ] {
+        let output = Command::new(&fleetgate).args(command.split(' ')).arg("--help").output().unwrap();
         let help = String::from_utf8(output.stdout).unwrap();
         // The examples after the flags name those of other programs.
         let help = help.split("\nExamples").next().unwrap_or_default();

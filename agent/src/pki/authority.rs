@@ -2,49 +2,17 @@
 
 use std::time::{Duration, SystemTime};
 
-use anyhow::Context;
+pub use identity::Issued;
 use proto::{ClusterId, ResourceKey};
-use rcgen::{
-    BasicConstraints, CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer,
-    KeyPair, KeyUsagePurpose, PKCS_ECDSA_P256_SHA256, PublicKeyData, SanType,
-};
+use rcgen::{CertificateParams, ExtendedKeyUsagePurpose, SanType};
 
 use super::identity::{replica_id, replica_name, spiffe_id};
 
-/// How long the authority itself is valid.
-const AUTHORITY: Duration = Duration::from_secs(10 * 365 * 24 * 60 * 60);
 /// How long what it signs is valid.
 pub(crate) const LEAF: Duration = Duration::from_secs(30 * 24 * 60 * 60);
-/// Clocks of other machines may be this much behind.
-const SKEW: Duration = Duration::from_secs(60 * 60);
 
-/// A certificate, its private key, and what its peer is verified with; all PEM.
-#[derive(Clone)]
-pub struct Issued {
-    /// The certificate, then those that lead to the authority.
-    pub(crate) chain: String,
-    /// The private key.
-    pub(crate) key: String,
-    /// The authorities to trust.
-    pub(crate) authorities: String,
-}
-
-impl Issued {
-    /// True if the private key is that of the certificate.
-    pub(crate) fn has_key(&self) -> bool {
-        let Ok(key) = KeyPair::from_pem(&self.key) else { return false };
-        let leaf = x509_parser::pem::Pem::iter_from_buffer(self.chain.as_bytes()).next().and_then(Result::ok);
-        let Some(leaf) = leaf else { return false };
-        leaf.parse_x509().is_ok_and(|leaf| leaf.public_key().raw == key.subject_public_key_info())
-    }
-}
-
-/// A certificate authority with its key.
-pub(crate) struct Authority {
-    certificate: String,
-    trusted: String,
-    issuer: Issuer<'static, KeyPair>,
-}
+/// The authority of the proxies and replicas of one cluster.
+pub(crate) struct Authority(identity::Authority);
 
 impl Authority {
     /// A new one; its certificate and key, PEM.
@@ -52,13 +20,7 @@ impl Authority {
     /// # Errors
     /// If the system has no randomness.
     pub(crate) fn make(now: SystemTime) -> anyhow::Result<(String, String)> {
-        let mut params = CertificateParams::default();
-        params.distinguished_name.push(DnType::CommonName, "fleetgate xDS");
-        params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
-        params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
-        (params.not_before, params.not_after) = ((now - SKEW).into(), (now + AUTHORITY).into());
-        let key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)?;
-        Ok((params.self_signed(&key)?.pem(), key.serialize_pem()))
+        Ok(identity::Authority::make("fleetgate xDS", now)?)
     }
 
     /// One that was made before, by this or by somebody else; `trusted` are the authorities to trust besides.
@@ -66,28 +28,17 @@ impl Authority {
     /// # Errors
     /// If it is not PEM, or the key is of a kind that cannot sign here.
     pub(crate) fn open(certificate: &str, key: &str, trusted: &str) -> anyhow::Result<Authority> {
-        let key =
-            KeyPair::from_pem(key).context("the authority's tls.key is no private key in PKCS#8 PEM")?;
-        let issuer = Issuer::from_ca_cert_pem(certificate, key)
-            .context("the authority's tls.crt is no certificate in PEM")?;
-        let certificate = certificate.trim().to_owned() + "\n";
-        let others = trusted.trim();
-        let trusted = if certificate.contains(others) {
-            certificate.clone()
-        } else {
-            format!("{certificate}{others}\n")
-        };
-        Ok(Authority { certificate, trusted, issuer })
+        Ok(Authority(identity::Authority::open(certificate, key, trusted)?))
     }
 
     /// The certificate of the one that signs, PEM.
     pub(crate) fn certificate(&self) -> &str {
-        &self.certificate
+        self.0.certificate()
     }
 
     /// The authorities to trust, PEM.
     pub(crate) fn trusted(&self) -> &str {
-        &self.trusted
+        self.0.trusted()
     }
 
     /// A client certificate for a Gateway's proxies.
@@ -123,24 +74,8 @@ impl Authority {
         self.sign("fleetgate replica", params, now)
     }
 
-    /// Who a certificate is for say its alternative names, which may be longer than a common name: 64 characters.
-    fn sign(
-        &self,
-        common_name: &str,
-        mut params: CertificateParams,
-        now: SystemTime,
-    ) -> anyhow::Result<Issued> {
-        params.distinguished_name = DistinguishedName::new();
-        params.distinguished_name.push(DnType::CommonName, common_name);
-        (params.not_before, params.not_after) = ((now - SKEW).into(), (now + LEAF).into());
-        params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
-        let key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)?;
-        let certificate = params.signed_by(&key, &self.issuer)?;
-        Ok(Issued {
-            chain: certificate.pem() + &self.certificate,
-            key: key.serialize_pem(),
-            authorities: self.trusted.clone(),
-        })
+    fn sign(&self, common_name: &str, params: CertificateParams, now: SystemTime) -> anyhow::Result<Issued> {
+        Ok(self.0.issue(common_name, params, now..now + LEAF)?)
     }
 }
 

@@ -1,11 +1,8 @@
 //! The Gateway that a certificate speaks for, as a SPIFFE ID (<https://spiffe.io/docs/latest/spiffe-about/>).
 
 use distribute::{Authenticate, Peer};
+use identity::{SPIFFE as DOMAIN, spiffe_path};
 use proto::{ClusterId, Kind, ResourceKey};
-use x509_parser::extensions::GeneralName;
-use x509_parser::prelude::{FromDer, X509Certificate};
-
-const DOMAIN: &str = "spiffe://fleetgate.dev/";
 
 /// Where identities of a cluster begin. Clusters may have one authority, of the user's own.
 fn domain(cluster: &ClusterId) -> String {
@@ -27,11 +24,7 @@ pub(super) fn replica_name(cluster: &ClusterId) -> String {
 
 /// True of a certificate of a replica in this cluster, which has been verified already.
 pub(super) fn is_replica(der: &[u8], cluster: &ClusterId) -> bool {
-    let Ok((_, certificate)) = X509Certificate::from_der(der) else { return false };
-    let names = certificate.subject_alternative_name().ok().flatten();
-    let names = names.map(|names| names.value.general_names.as_slice()).unwrap_or_default();
-    let id = replica_id(cluster);
-    names.iter().any(|name| matches!(name, GeneralName::URI(uri) if *uri == id))
+    spiffe_path(der).is_some_and(|path| DOMAIN.to_owned() + &path == replica_id(cluster))
 }
 
 /// The identity of a Gateway's proxies.
@@ -69,14 +62,5 @@ pub(crate) fn gateway_of(certificate: Option<&[u8]>) -> Result<ResourceKey, Stri
     const REMEDY: &str = "give the proxy the certificate of its Gateway";
     let der = certificate.ok_or_else(|| format!("the connection has no client certificate: {REMEDY}"))?;
     let wrong = || format!("the client certificate names no Gateway: {REMEDY}");
-    let (_, certificate) = X509Certificate::from_der(der).map_err(|_| wrong())?;
-    let names = certificate.subject_alternative_name().ok().flatten().ok_or_else(wrong)?;
-    let ids = names.value.general_names.iter().filter_map(|name| match name {
-        GeneralName::URI(uri) => uri.strip_prefix(DOMAIN),
-        _ => None,
-    });
-    match ids.collect::<Vec<_>>()[..] {
-        [id] => gateway(id).ok_or_else(wrong),
-        _ => Err(wrong()),
-    }
+    spiffe_path(der).and_then(|path| gateway(&path)).ok_or_else(wrong)
 }

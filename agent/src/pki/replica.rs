@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
 use anyhow::Context;
+use identity::tls::{self, Clients};
 use proto::ClusterId;
 use rustls::pki_types::ServerName;
 use rustls::{ClientConfig, ServerConfig};
@@ -13,7 +14,6 @@ use tokio_rustls::{TlsAcceptor, TlsConnector, client, server};
 
 use super::authority::{Authority, LEAF};
 use super::identity::{is_replica, replica_name};
-use super::tls::{identity, roots, server};
 
 /// After a failure to sign.
 const PAUSE: Duration = Duration::from_secs(60);
@@ -29,13 +29,8 @@ pub(crate) struct Sides {
 impl Sides {
     fn new(authority: &Authority, cluster: &ClusterId) -> anyhow::Result<Sides> {
         let issued = authority.replica(cluster, SystemTime::now())?;
-        let (chain, key) = identity(&issued)?;
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
-        let client = ClientConfig::builder_with_provider(provider)
-            .with_protocol_versions(&[&rustls::version::TLS13])?
-            .with_root_certificates(roots(authority)?)
-            .with_client_auth_cert(chain, key)?;
-        let server = Arc::new(server(&issued, authority)?);
+        let client = tls::client(&issued)?;
+        let server = Arc::new(tls::server(&issued, Clients::Certified)?);
         Ok(Sides { cluster: cluster.clone(), server, client: Arc::new(client) })
     }
 
@@ -109,7 +104,7 @@ mod tests {
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
     use tokio::net::{TcpListener, TcpStream};
 
-    use super::{Authority, Sides, identity, roots};
+    use super::{Authority, Sides, tls};
 
     fn authority() -> Authority {
         let (certificate, key) = Authority::make(SystemTime::now()).unwrap();
@@ -145,19 +140,13 @@ mod tests {
         // A proxy has a certificate of ours, too.
         let gateway = ResourceKey::local(Kind::GATEWAY, "a", "b");
         let issued = ours.proxy(&gateway, SystemTime::now()).unwrap();
-        let (chain, key) = identity(&issued).unwrap();
-        let provider = std::sync::Arc::new(rustls::crypto::ring::default_provider());
-        let proxy = rustls::ClientConfig::builder_with_provider(provider)
-            .with_protocol_versions(&[&rustls::version::TLS13])
-            .unwrap()
-            .with_root_certificates(roots(&ours).unwrap())
-            .with_client_auth_cert(chain, key)
-            .unwrap();
+        let proxy = tls::client(&issued).unwrap();
         let proxy = Sides { client: proxy.into(), ..sides.clone() };
         assert!(!is_taken(&sides, &proxy).await, "of a proxy");
         // Nor is the xDS server one.
         let issued = ours.server(&["fleetgate.system.svc".to_owned()], SystemTime::now()).unwrap();
-        let xds = Sides { server: super::server(&issued, &ours).unwrap().into(), ..sides.clone() };
+        let xds =
+            Sides { server: tls::server(&issued, tls::Clients::Certified).unwrap().into(), ..sides.clone() };
         assert!(!is_taken(&xds, &sides).await, "the xDS server");
     }
 }

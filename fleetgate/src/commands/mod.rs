@@ -2,8 +2,10 @@
 
 mod bootstrap;
 mod check;
+mod cluster;
 mod diff;
 mod get;
+mod hub_init;
 mod log;
 pub(crate) mod standalone;
 mod table;
@@ -14,7 +16,7 @@ use std::io::Write;
 
 use clap::CommandFactory;
 
-use crate::args::{Cli, Command};
+use crate::args::{Cli, Command, HubCommand};
 use crate::client::Client;
 
 /// Runs a command; true if all is well.
@@ -29,6 +31,8 @@ pub(crate) fn run(command: Command) -> anyhow::Result<bool> {
         Command::Get(args) => block_on(get::run(args))?,
         Command::Log(args) => block_on(log::run(args))?,
         Command::Diff(args) => block_on(diff::run(args))?,
+        Command::Hub(HubCommand::Init(args)) => block_on(hub_init::run(args))?,
+        Command::Cluster(command) => block_on(cluster::run(command))?,
         Command::Completions { shell } => {
             clap_complete::generate(shell, &mut Cli::command(), "fleetgate", &mut std::io::stdout());
         }
