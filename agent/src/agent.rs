@@ -73,6 +73,11 @@ impl Agent {
         Ok(Agent { client, server, installation, claim, authorities, identity, pod, tasks: JoinSet::new() })
     }
 
+    /// A name that no other replica has.
+    pub fn name(&self) -> &str {
+        &self.identity
+    }
+
     /// A connection to the API server.
     pub fn client(&self) -> Client {
         self.client.clone()

@@ -50,5 +50,5 @@ pub use proxies::is_system;
 pub use relay::Relay;
 pub use replicas::Peers;
 pub use source::Source;
-pub use status::{Field, Locate, Statuses, shown};
+pub use status::{Field, Locate, Statuses, has_parent, shown};
 pub use watches::SILENCE;

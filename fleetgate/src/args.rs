@@ -11,12 +11,14 @@ use proto::{ArcStr, ClusterId, Kind, ResourceKey};
 use crate::listen::{Listen, loopback};
 
 mod check;
+mod fleet;
 mod hub_access;
 mod membership;
 mod server;
 mod watched;
 
 pub(crate) use check::{Check, Version};
+pub(crate) use fleet::{Agent, Distributor, InHub, Member, Status, Translator};
 pub(crate) use hub_access::HubAccess;
 pub(crate) use membership::{ClusterCommand, HubCommand, Init};
 pub(crate) use server::Server;
@@ -47,6 +49,14 @@ pub(crate) struct Cli {
 pub(crate) enum Command {
     /// Run everything in one process: watch a directory of YAML or a cluster, serve xDS, keep Envoys running
     Standalone(Box<Standalone>),
+    /// Run beside one cluster of a fleet: as standalone, but the hub translates
+    Agent(Box<Agent>),
+    /// Run in the hub of a fleet: translate some of its partitions
+    Translator(Translator),
+    /// Run in the hub of a fleet: replicate deltas, and serve them
+    Distributor(Distributor),
+    /// Show the clusters, partitions, replicas and proxies of a fleet
+    Status(Status),
     /// Print the xDS resources and statuses of a directory, without a server
     Translate(Translate),
     /// Print a bootstrap for an Envoy of your own

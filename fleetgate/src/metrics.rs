@@ -57,6 +57,14 @@ fn describe() {
     describe_gauge!(CPU, "CPU time of this process, user and system");
 }
 
+/// Histograms keep every sample until somebody asks or this is called.
+pub(crate) async fn upkeep(prometheus: PrometheusHandle) {
+    loop {
+        tokio::time::sleep(std::time::Duration::from_secs(5)).await;
+        prometheus.run_upkeep();
+    }
+}
+
 /// Reads what nobody tells: memory, CPU time, and the size of the log.
 pub(crate) fn sample(log: &std::path::Path) {
     if let Some(bytes) = resident_bytes() {

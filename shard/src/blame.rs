@@ -4,11 +4,9 @@ use std::collections::BTreeMap;
 
 use proto::{Blame, Cause, Feedback, Kind, ResourceKey, Revision, XdsKey, XdsKind};
 
-use crate::Machine;
-
 /// Who is blamed for what proxies refuse.
 #[derive(Debug, Default)]
-pub(crate) struct Blames(BTreeMap<XdsKey, Refused>);
+pub struct Blames(BTreeMap<XdsKey, Refused>);
 
 #[derive(Debug)]
 struct Refused {
@@ -19,8 +17,14 @@ struct Refused {
 }
 
 impl Blames {
-    /// Takes note of what a proxy said; the blame for a NACK.
-    pub(crate) fn feedback(&mut self, feedback: &Feedback, machine: &impl Machine) -> Vec<Blame> {
+    /// Takes note of what a proxy said; the blame for a NACK. `owners` are the objects that went into a piece,
+    /// `revision_of` says when one became what it is.
+    pub fn feedback(
+        &mut self,
+        feedback: &Feedback,
+        owners: impl Fn(&XdsKey) -> Vec<ResourceKey>,
+        revision_of: impl Fn(&ResourceKey) -> Option<Revision>,
+    ) -> Vec<Blame> {
         match feedback {
             Feedback::Healed { keys, .. } => {
                 for key in keys {
@@ -28,7 +32,10 @@ impl Blames {
                 }
             }
             Feedback::Nacked { acked, keys, message, cause, .. } => {
-                let refuse = |piece: &XdsKey| self.refuse(piece, message, *cause, *acked, machine);
+                let refuse = |piece: &XdsKey| {
+                    let suspects = |good| newer_owners(piece, owners(piece), good, &revision_of);
+                    self.refuse(piece, message, *cause, *acked, suspects)
+                };
                 return keys.iter().flat_map(refuse).collect();
             }
             _ => {}
@@ -42,7 +49,7 @@ impl Blames {
         message: &str,
         cause: Cause,
         acked: Revision,
-        machine: &impl Machine,
+        suspects: impl FnOnce(Revision) -> Vec<ResourceKey>,
     ) -> Vec<Blame> {
         if let Some(refused) = self.0.get(piece)
             && refused.message == message
@@ -51,7 +58,7 @@ impl Blames {
             return refused.blamed.iter().map(|blame| Blame { cause, ..blame.clone() }).collect();
         }
         let good = self.0.get(piece).map_or(acked, |refused| refused.good);
-        let owners = newer_owners(piece, good, machine);
+        let owners = suspects(good);
         let blame = |object| Blame { object, piece: piece.clone(), message: message.to_owned(), cause };
         let blamed: Vec<Blame> = owners.into_iter().map(blame).collect();
         let refused = Refused { good, message: message.to_owned(), blamed: blamed.clone() };
@@ -61,9 +68,13 @@ impl Blames {
 }
 
 /// The objects in a piece that changed after it was last good; all of them if none did.
-fn newer_owners(piece: &XdsKey, good: Revision, machine: &impl Machine) -> Vec<ResourceKey> {
-    let owners = machine.owners(piece);
-    let is_newer = |owner: &&ResourceKey| machine.revision_of(owner).is_some_and(|revision| revision > good);
+fn newer_owners(
+    piece: &XdsKey,
+    owners: Vec<ResourceKey>,
+    good: Revision,
+    revision_of: impl Fn(&ResourceKey) -> Option<Revision>,
+) -> Vec<ResourceKey> {
+    let is_newer = |owner: &&ResourceKey| revision_of(owner).is_some_and(|revision| revision > good);
     let newer = owners.iter().filter(is_newer).cloned().collect();
     likeliest(piece.kind, newer, owners)
 }

@@ -6,9 +6,9 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use proto::{Change, Delta, Event, Partition, XdsKind};
 use translate::Stats;
 
-/// Seconds since the oldest event of a batch was observed.
-pub(crate) fn hop(hop: &'static str, observed: Option<i64>) {
-    if let Some(observed) = observed {
+/// Records the seconds since a change was observed, which is in nanoseconds since the Unix epoch; 0 if unknown.
+pub fn hop(hop: &'static str, observed: i64) {
+    if observed > 0 {
         let age = now().saturating_sub(observed).max(0);
         metrics::histogram!("fleetgate_hop_seconds", "hop" => hop).record(age as f64 / 1e9);
     }
@@ -38,23 +38,40 @@ pub(crate) fn events(batch: &[Event]) {
     }
 }
 
-/// Nodes of the engine, and its work for the last batch.
-pub(crate) fn stages(partition: Partition, stats: &Stats) {
-    let partition = partition.0.to_string();
-    for (stage, counts) in &stats.stages {
-        let stage = *stage;
-        if counts.dirty == 0 {
-            continue;
+/// One engine's share of the nodes of a partition, which may have many engines.
+#[derive(Default)]
+pub(crate) struct Stages(BTreeMap<&'static str, (metrics::Gauge, f64)>);
+
+impl Stages {
+    /// Nodes of the engine, and its work for the last batch.
+    pub(crate) fn count(&mut self, partition: Partition, stats: &Stats) {
+        for (stage, counts) in &stats.stages {
+            let stage = *stage;
+            if counts.dirty == 0 {
+                continue;
+            }
+            let new = || {
+                (
+                    metrics::gauge!("fleetgate_nodes", "partition" => partition.0.to_string(), "stage" => stage),
+                    0.0,
+                )
+            };
+            let (gauge, share) = self.0.entry(stage).or_insert_with(new);
+            gauge.increment(counts.nodes as f64 - std::mem::replace(share, counts.nodes as f64));
+            metrics::counter!("fleetgate_nodes_dirty_total", "stage" => stage).increment(counts.dirty as u64);
+            metrics::counter!("fleetgate_nodes_recomputed_total", "stage" => stage)
+                .increment(counts.recomputed as u64);
+            if counts.failed > 0 {
+                metrics::counter!("fleetgate_translator_panics_total", "stage" => stage)
+                    .increment(counts.failed as u64);
+            }
         }
-        metrics::gauge!("fleetgate_nodes", "partition" => partition.clone(), "stage" => stage)
-            .set(counts.nodes as f64);
-        metrics::counter!("fleetgate_nodes_dirty_total", "stage" => stage).increment(counts.dirty as u64);
-        metrics::counter!("fleetgate_nodes_recomputed_total", "stage" => stage)
-            .increment(counts.recomputed as u64);
-        if counts.failed > 0 {
-            metrics::counter!("fleetgate_translator_panics_total", "stage" => stage)
-                .increment(counts.failed as u64);
-        }
+    }
+}
+
+impl Drop for Stages {
+    fn drop(&mut self) {
+        self.0.values().for_each(|(gauge, share)| gauge.decrement(*share));
     }
 }
 

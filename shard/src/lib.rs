@@ -12,17 +12,23 @@
 
 mod batch;
 mod blame;
+mod checkpoints;
 mod counts;
 mod follow;
 mod machine;
 mod restore;
+mod translation;
 mod translator;
 mod writer;
 
 pub use batch::Batch;
+pub use blame::Blames;
+pub use checkpoints::{Checkpoints, compact};
+pub use counts::hop;
 pub use follow::follow;
 pub use machine::Machine;
-pub use translator::{Options, Outputs, Translator};
+pub use translation::{History, Translation, making_room};
+pub use translator::{Options, Outputs, Translator, moved};
 pub use writer::{Told, Writer};
 
 #[cfg(test)]

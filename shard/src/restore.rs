@@ -5,7 +5,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use proto::{Base, Change, Delta, Event, ResourceKey, Revision};
 use store::{EventLog, Loaded, Snapshot, SnapshotStore};
 
-use crate::Machine;
+use crate::{History, Machine, making_room};
 
 const PAGE: usize = 4096;
 /// Events that are left out at most because the translator panics on them.
@@ -27,11 +27,12 @@ pub(crate) async fn state(log: &dyn EventLog, snapshots: &dyn SnapshotStore) -> 
     if let Some(snapshot) = usable(log, snapshots, head).await {
         let revision = snapshot.revision;
         match follow(log, snapshot, head).await {
-            Ok(events) => return Ok(State { revision: head, snapshot: revision, events }),
+            Ok((at, events)) => return Ok(State { revision: at, snapshot: revision, events }),
             Err(error) => tracing::warn!("the snapshot is too old, all of the log is read: {error}"),
         }
     }
-    let events = log.state_at(head).await?.into_iter().map(|(_, event)| event).collect();
+    let (head, entries) = log.current().await?;
+    let events = entries.into_iter().map(|(_, event)| event).collect();
     Ok(State { revision: head, snapshot: Revision::NONE, events })
 }
 
@@ -52,7 +53,11 @@ async fn usable(log: &dyn EventLog, snapshots: &dyn SnapshotStore, head: Revisio
     None
 }
 
-async fn follow(log: &dyn EventLog, snapshot: Snapshot, head: Revision) -> Result<Vec<Event>, store::Error> {
+async fn follow(
+    log: &dyn EventLog,
+    snapshot: Snapshot,
+    head: Revision,
+) -> Result<(Revision, Vec<Event>), store::Error> {
     let mut events = snapshot.events;
     let mut at = snapshot.revision;
     while at < head {
@@ -61,7 +66,8 @@ async fn follow(log: &dyn EventLog, snapshot: Snapshot, head: Revision) -> Resul
         at = *last;
         events.extend(page.into_iter().map(|(_, event)| event));
     }
-    Ok(events)
+    // Others may have written since.
+    Ok((at.max(head), events))
 }
 
 /// A machine that has a state.
@@ -77,7 +83,7 @@ pub(crate) struct Restored<M> {
 /// that it panics on is taken as it was before.
 pub(crate) async fn machine<M: Machine>(
     env: &M::Env,
-    log: &dyn EventLog,
+    history: &dyn History,
     revision: Revision,
     mut events: Vec<Event>,
 ) -> Result<Restored<M>, Vec<ResourceKey>> {
@@ -94,7 +100,7 @@ pub(crate) async fn machine<M: Machine>(
         }
         let place = shortest_failing::<M>(env, revision, &events) - 1;
         let culprit = events.remove(place);
-        if let Some(before) = before(log, &culprit).await {
+        if let Some(before) = before(history, &culprit).await {
             events.insert(place, before);
         }
         left_out.push(culprit);
@@ -102,16 +108,16 @@ pub(crate) async fn machine<M: Machine>(
 }
 
 /// What an object was before an event, if it was there.
-async fn before(log: &dyn EventLog, event: &Event) -> Option<Event> {
-    let history = match log.history(&event.key).await {
+async fn before(history: &dyn History, event: &Event) -> Option<Event> {
+    let history = match history.versions(&event.key).await {
         Ok(history) => history,
         Err(error) => {
             tracing::warn!("cannot read what {} was before: {error}", event.key);
             return None;
         }
     };
-    let mut older = history.into_iter().skip_while(|(_, other)| other != event).skip(1);
-    older.next().map(|(_, event)| event).filter(|event| matches!(event.change, Change::Upsert(_)))
+    let mut older = history.into_iter().skip_while(|other| other != event).skip(1);
+    older.next().filter(|event| matches!(event.change, Change::Upsert(_)))
 }
 
 /// Length of the shortest prefix that panics, given that the whole does.
@@ -127,7 +133,7 @@ fn shortest_failing<M: Machine>(env: &M::Env, revision: Revision, events: &[Even
 fn attempt<M: Machine>(env: &M::Env, revision: Revision, events: &[Event]) -> Option<(M, Delta)> {
     catch_unwind(AssertUnwindSafe(|| {
         let mut machine = M::new(env);
-        let delta = machine.apply(revision, events);
+        let delta = making_room(events.len(), || machine.apply(revision, events));
         (machine, delta)
     }))
     .ok()

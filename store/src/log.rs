@@ -80,6 +80,15 @@ pub trait EventLog: Send + Sync + 'static {
     /// the head.
     async fn state_at(&self, revision: Revision) -> Result<Vec<(Revision, Event)>, Error>;
 
+    /// The head, and the state there. A log that forgets versions by itself MUST NOT fail for that.
+    ///
+    /// # Errors
+    /// If the log cannot be read.
+    async fn current(&self) -> Result<(Revision, Vec<(Revision, Event)>), Error> {
+        let head = self.head().await?;
+        Ok((head, self.state_at(head).await?))
+    }
+
     /// Drops old versions: of each key the newest event and up to `keep` older ones stay.
     ///
     /// An object that was gone already at the *previous* compaction loses all its events, its delete

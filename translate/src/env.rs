@@ -1,9 +1,11 @@
 //! Settings of a translation: all that does not come from objects.
 
 use proto::{ArcStr, literal};
+use serde::{Deserialize, Serialize};
 
 /// Where the proxies of Gateways are.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
 pub enum Placement {
     /// On one machine: listeners bind the Gateway's own addresses and ports.
     Local {
@@ -16,7 +18,8 @@ pub enum Placement {
 }
 
 /// Settings by value; equal settings and equal events give equal bytes.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
 pub struct Env {
     /// The `controllerName` whose GatewayClasses are ours.
     pub controller_name: ArcStr,

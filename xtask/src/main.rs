@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
+mod chaos;
 mod command;
 mod conformance;
 mod demo;
@@ -33,6 +34,9 @@ Chores of the fleetgate workspace.
                                       the official Gateway API suite against real Envoy pods in a test bed, by default
                                       of profile GATEWAY-HTTP, with a report in conformance/reports/; --core leaves out
                                       extended features, --keep leaves the test bed
+  cargo xtask chaos [NAME ...] [--list] [--quick]
+                                      faults of a fleet under traffic through real Envoys; --list names them, --quick
+                                      is what CI runs. The last line is `N passed, N failed`
   cargo xtask lint                    format, clippy, licences and sources, longest files
 ";
 
@@ -51,14 +55,17 @@ fn run(mut arguments: pico_args::Arguments) -> Outcome {
     if chore.as_deref() == Some("testbed") {
         return testbed::run_testbed(&arguments.finish());
     }
-    if chore.as_deref() == Some("conformance") && !arguments.contains(["-h", "--help"]) {
+    let help = arguments.contains(["-h", "--help"]);
+    if chore.as_deref() == Some("conformance") && !help {
         return conformance::run(&conformance::Options::of(arguments)?);
+    }
+    if chore.as_deref() == Some("chaos") && !help {
+        return chaos::run(arguments);
     }
     let print: Option<String> = arguments.opt_value_from_str("--print").map_err(|error| error.to_string())?;
     let quick = arguments.contains("--quick");
     let build_only = arguments.contains("--build-only");
     let once = arguments.contains("--once");
-    let help = arguments.contains(["-h", "--help"]);
     let rest = arguments.finish();
     if !rest.is_empty() {
         return Err(format!("{rest:?} is not understood\n\n{HELP}"));

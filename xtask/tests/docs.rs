@@ -12,11 +12,13 @@ const SOURCES: &[&str] = &[
     "agent/src",
     "distribute/src",
     "fleetgate/src",
+    "hub/src",
     "identity/src",
     "ingest/src",
     "rpc/src",
     "store/src",
     "translate/src",
+    "uplink/src",
 ];
 
 fn root() -> PathBuf {
@@ -49,6 +51,9 @@ fn every_flag_of_every_command_is_in_the_manual() {
         "diff",
         "check",
         "version",
+        "translator",
+        "distributor",
+        "status",
         "hub init",
         "cluster join",
     ] {
@@ -90,6 +95,7 @@ fn links_lead_to_files() {
         "CONTRIBUTING.md",
         "ARCHITECTURE.md",
         "docs/cli.md",
+        "docs/fleet.md",
         "loadtest/README.md",
         "deploy/README.md",
         "deploy/charts/fleetgate/README.md",

@@ -37,6 +37,11 @@ pub struct Peers {
 }
 
 impl Peers {
+    /// Whether this replica leads.
+    pub fn leads(&self) -> watch::Receiver<bool> {
+        self.leads.clone()
+    }
+
     /// What it tells others.
     pub(crate) fn own(&self, statuses: &Statuses) -> Value {
         let leads = *self.leads.borrow();

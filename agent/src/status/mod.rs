@@ -18,7 +18,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use ingest::SourceFault;
 use proto::{ArcStr, Base, Blame, Delta, Feedback, LogId, ObjectStatus, ResourceKey, Revision};
 use serde::Serialize;
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 use tokio::sync::watch;
 
 pub(crate) use elsewhere::{Elsewhere, Refused};
@@ -292,11 +292,7 @@ impl Statuses {
 
     /// True if a parent has taken the route.
     pub fn accepts(&self, route: &ResourceKey) -> bool {
-        let inner = self.lock();
-        let parents =
-            inner.objects.get(route).map(|entry| entry.status.parents.as_slice()).unwrap_or_default();
-        let mut conditions = parents.iter().flat_map(|parent| &parent.conditions);
-        conditions.any(|condition| condition.kind == "Accepted" && condition.holds())
+        self.lock().objects.get(route).is_some_and(|entry| has_parent(&entry.status))
     }
 
     /// `/deltas`: summaries of the last ones after a revision, oldest first, and when all proxies had them.
@@ -325,6 +321,21 @@ impl Statuses {
         missing
     }
 
+    /// The proxies, as `/status` has them.
+    pub fn proxies(&self) -> Vec<Value> {
+        self.lock().gateways.iter().flat_map(|(key, gateway)| gateway.proxies_json(key)).collect()
+    }
+
+    /// What proxies and their deployment add to the status of each accepted Gateway, by `namespace/name`.
+    pub fn gateways(&self) -> Map<String, Value> {
+        let inner = self.lock();
+        let gateway = |key: &ResourceKey| {
+            let ObjectStatus { addresses, conditions, .. } = inner.effective(key, inner.objects.get(key)?);
+            Some((key.namespaced_name(), json!({"addresses": addresses, "conditions": conditions})))
+        };
+        inner.accepted.iter().filter_map(gateway).collect()
+    }
+
     /// `/status`
     pub fn to_json(&self) -> Value {
         let inner = self.lock();
@@ -343,6 +354,12 @@ impl Statuses {
         status["faults"] = faults.to_json().into();
         status
     }
+}
+
+/// True if a parent has taken the route that has this status.
+pub fn has_parent(status: &ObjectStatus) -> bool {
+    let mut conditions = status.parents.iter().flat_map(|parent| &parent.conditions);
+    conditions.any(|condition| condition.kind == "Accepted" && condition.holds())
 }
 
 #[cfg(test)]

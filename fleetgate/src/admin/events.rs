@@ -120,7 +120,7 @@ pub(super) fn lines(page: &[(Revision, Event)]) -> Bytes {
     lines.into()
 }
 
-fn line(revision: Revision, event: &Event) -> Value {
+pub(crate) fn line(revision: Revision, event: &Event) -> Value {
     let mut line = json!({
         "revision": revision.0,
         "observed": rfc3339(event.observed_unix_nanos),

@@ -3,14 +3,14 @@
 mod answer;
 mod bounds;
 mod connections;
-mod events;
+pub(crate) mod events;
 mod hints;
 pub(crate) mod resources;
 mod tail;
 
 use std::borrow::Cow;
 use std::net::SocketAddr;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use agent::{Peers, Statuses};
@@ -69,13 +69,26 @@ pub(crate) async fn serve(listener: std::net::TcpListener, admin: Arc<Admin>) {
 }
 
 /// Serves what probes and scrapers may know, from whatever host they ask, until it is dropped.
-pub(crate) async fn serve_health(listener: std::net::TcpListener, admin: Arc<Admin>) {
+/// `missing` says what keeps the process from being ready.
+pub(crate) async fn serve_health(
+    listener: std::net::TcpListener,
+    prometheus: PrometheusHandle,
+    log_dir: PathBuf,
+    missing: impl Fn() -> Vec<String> + Send + Sync + 'static,
+) {
+    let shared = Arc::new((prometheus, log_dir, missing, Bounds::default()));
     connections::accept(listener, move |request| {
-        let admin = Arc::clone(&admin);
+        let shared = Arc::clone(&shared);
         async move {
+            let (prometheus, log_dir, missing, bounds) = &*shared;
             match request.uri().path() {
-                "/livez" | "/metrics" => answer(&admin, &request).await,
-                "/readyz" => ready(&admin.statuses.missing_to_serve()),
+                _ if !is_get(&request) => text(StatusCode::METHOD_NOT_ALLOWED, ONLY_GET),
+                "/livez" => text(StatusCode::OK, "ok\n"),
+                "/readyz" => ready(&missing()),
+                "/metrics" => match bounds.large().await {
+                    Ok(place) => held(metrics(prometheus, log_dir), place),
+                    Err(refused) => refused,
+                },
                 path => text(
                     StatusCode::NOT_FOUND,
                     format!("no {path} here: ask for /livez, /readyz or /metrics\n"),
@@ -90,12 +103,8 @@ async fn route(admin: &Admin, request: &Request<Incoming>) -> Response<Body> {
     if !is_local(request) {
         return text(StatusCode::FORBIDDEN, "ask for localhost or a loopback address\n");
     }
-    answer(admin, request).await
-}
-
-async fn answer(admin: &Admin, request: &Request<Incoming>) -> Response<Body> {
-    if request.method() != Method::GET && request.method() != Method::HEAD {
-        return text(StatusCode::METHOD_NOT_ALLOWED, "only GET is known here\n");
+    if !is_get(request) {
+        return text(StatusCode::METHOD_NOT_ALLOWED, ONLY_GET);
     }
     let query = Query(request.uri().query().unwrap_or_default());
     match request.uri().path() {
@@ -113,10 +122,7 @@ async fn answer(admin: &Admin, request: &Request<Incoming>) -> Response<Body> {
 
 async fn large(admin: &Admin, path: &str, query: &Query<'_>) -> Response<Body> {
     match path {
-        "/metrics" => {
-            crate::metrics::sample(&admin.log_dir);
-            text(StatusCode::OK, admin.prometheus.render())
-        }
+        "/metrics" => metrics(&admin.prometheus, &admin.log_dir),
         "/status" => match &admin.peers {
             Some(peers) => json(&peers.all(&admin.statuses).await),
             None => json(&admin.statuses.to_json()),
@@ -130,6 +136,16 @@ async fn large(admin: &Admin, path: &str, query: &Query<'_>) -> Response<Body> {
     }
 }
 
+fn metrics(prometheus: &PrometheusHandle, log_dir: &Path) -> Response<Body> {
+    crate::metrics::sample(log_dir);
+    text(StatusCode::OK, prometheus.render())
+}
+
+fn is_get(request: &Request<Incoming>) -> bool {
+    request.method() == Method::GET || request.method() == Method::HEAD
+}
+
+const ONLY_GET: &str = "only GET is known here\n";
 const INDEX: &str = "/readyz     200 once all is live
 /livez      200
 /metrics    Prometheus

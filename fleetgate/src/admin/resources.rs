@@ -69,7 +69,7 @@ pub(super) async fn answer(admin: &Admin, query: &Query<'_>) -> Response<Body> {
     }
 }
 
-fn translate(
+pub(crate) fn translate(
     revision: Revision,
     state: Vec<(Revision, Event)>,
     env: &translate::Env,

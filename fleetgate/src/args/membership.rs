@@ -13,6 +13,13 @@ use super::HubAccess;
 pub(crate) enum HubCommand {
     /// Make the credentials of a hub; run again, it adds what is missing and renews what is due
     Init(Init),
+    /// Take a distributor out of the Raft groups
+    RemoveReplica {
+        /// Its address, as `fleetgate status` shows it
+        address: String,
+        #[command(flatten)]
+        access: HubAccess,
+    },
 }
 
 #[derive(Args, Debug)]
@@ -72,9 +79,7 @@ pub(crate) enum ClusterCommand {
 }
 
 fn life(text: &str) -> Result<Duration, &'static str> {
-    let read =
-        |(unit, seconds): (char, u64)| text.strip_suffix(unit)?.parse::<u64>().ok()?.checked_mul(seconds);
-    let seconds = [('s', 1), ('m', 60), ('h', 3600), ('d', 86_400)].into_iter().find_map(read);
-    let seconds = seconds.filter(|seconds| (1..=30 * 86_400).contains(seconds));
-    seconds.map(Duration::from_secs).ok_or("write a time from 1s to 30d, e.g. 15m")
+    let life = super::fleet::time(text).ok();
+    life.filter(|life| (1..=30 * 86_400).contains(&life.as_secs()))
+        .ok_or("write a time from 1s to 30d, e.g. 15m")
 }

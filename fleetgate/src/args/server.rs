@@ -35,4 +35,20 @@ pub(crate) struct Server {
     /// The pod to ask [default: the oldest that is ready]
     #[arg(long, value_name = "NAME", requires = "kubernetes", help_heading = "With --kubernetes")]
     pub(crate) pod: Option<String>,
+    /// Ask the hub of a fleet about this cluster; revisions are those of the hub's log
+    #[arg(long, value_name = "NAME", value_parser = identity::cluster_name, requires_all = ["hub", "credentials"],
+          conflicts_with = "kubernetes", help_heading = "In a fleet")]
+    pub(crate) cluster: Option<proto::ClusterId>,
+    /// Distributors, HOST:PORT each
+    #[arg(
+        long,
+        value_name = "ADDR",
+        env = "FLEETGATE_HUB",
+        value_delimiter = ',',
+        help_heading = "In a fleet"
+    )]
+    pub(crate) hub: Vec<String>,
+    /// The operator's credentials, as `fleetgate hub init` made them
+    #[arg(long, value_name = "DIR", env = "FLEETGATE_CREDENTIALS", help_heading = "In a fleet")]
+    pub(crate) credentials: Option<PathBuf>,
 }

@@ -1,5 +1,6 @@
 //! Asks a running fleetgate's admin endpoint: on this machine, or in a pod.
 
+mod fleet;
 mod pod;
 
 use std::net::SocketAddr;
@@ -15,6 +16,7 @@ use serde::de::DeserializeOwned;
 use tokio::io::{AsyncRead, AsyncWrite};
 
 use crate::args::Server;
+pub(crate) use fleet::{Hub, InFleet};
 use pod::Pod;
 
 /// Who is asked.

@@ -10,13 +10,24 @@ use similar::TextDiff;
 use super::{print, tell_whose};
 use crate::admin::resources::{Resources, Shown};
 use crate::args::Diff;
-use crate::client::Client;
+use crate::client::{Client, InFleet};
 use crate::resources;
 
 /// Gateway, type and name.
 type Name = (String, String, String);
 
 pub(super) async fn run(args: Diff) -> anyhow::Result<()> {
+    let gateway = args.gateway.as_ref();
+    let (old, new) = match InFleet::of(&args.server)? {
+        Some(cluster) => {
+            (cluster.resources(args.from, gateway).await?, cluster.resources(args.to, gateway).await?)
+        }
+        None => ask(&args).await?,
+    };
+    print(&difference(&by_name(old), &by_name(new), args.from, args.to)?)
+}
+
+async fn ask(args: &Diff) -> anyhow::Result<(Resources, Resources)> {
     let gateway = args.gateway.as_ref().map(|key| format!("&gateway={}", key.name_in_fleet()));
     let gateway = gateway.unwrap_or_default();
     let at = |revision: u64| format!("/resources?revision={revision}{gateway}");
@@ -24,7 +35,7 @@ pub(super) async fn run(args: Diff) -> anyhow::Result<()> {
     tell_whose(&client);
     let old: Resources = client.get(&at(args.from)).await?;
     let new: Resources = client.get(&at(args.to)).await?;
-    print(&difference(&by_name(old), &by_name(new), args.from, args.to)?)
+    Ok((old, new))
 }
 
 fn by_name(state: Resources) -> BTreeMap<Name, Shown> {

@@ -8,16 +8,13 @@ use serde_json::{Value, json};
 use super::print;
 use super::table::align;
 use crate::args::{Get, GetForm, What};
-use crate::client::Client;
+use crate::client::{Client, InFleet};
 use crate::yaml::to_yaml;
 
 pub(super) async fn run(args: Get) -> anyhow::Result<()> {
-    let client = Client::of(&args.server).await?;
-    let status: Value = client.get("/status").await?;
-    // An older fleetgate has none.
-    let hints: Vec<Hinted> = match args.what {
-        What::Proxies => Vec::new(),
-        What::Gateways | What::Routes => client.get("/hints").await.unwrap_or_default(),
+    let (status, hints) = match InFleet::of(&args.server)? {
+        Some(cluster) => cluster.status().await?,
+        None => ask(&args).await?,
     };
     let mut chosen = choose(&status, args.what);
     if args.what != What::Proxies {
@@ -33,6 +30,17 @@ pub(super) async fn run(args: Get) -> anyhow::Result<()> {
         Some(GetForm::Yaml) => print(&to_yaml(&machine())),
         wide => print(&(table(args.what, &chosen, wide.is_some(), replicas.is_array()) + &silent(replicas))),
     }
+}
+
+async fn ask(args: &Get) -> anyhow::Result<(Value, Vec<Hinted>)> {
+    let client = Client::of(&args.server).await?;
+    let status: Value = client.get("/status").await?;
+    // An older fleetgate has none.
+    let hints: Vec<Hinted> = match args.what {
+        What::Proxies => Vec::new(),
+        What::Gateways | What::Routes => client.get("/hints").await.unwrap_or_default(),
+    };
+    Ok((status, hints))
 }
 
 fn choose(status: &Value, what: What) -> Vec<Value> {
@@ -206,7 +214,7 @@ fn list(value: &Value) -> &[Value] {
     value.as_array().map_or(&[], Vec::as_slice)
 }
 
-fn text(value: &Value) -> String {
+pub(super) fn text(value: &Value) -> String {
     match value {
         Value::String(text) => text.clone(),
         Value::Null => "-".to_owned(),

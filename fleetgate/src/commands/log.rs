@@ -4,25 +4,27 @@ use serde_json::Value;
 
 use super::{print, tell_whose};
 use crate::args::{Log, LogForm};
-use crate::client::Client;
+use crate::client::{Client, InFleet};
 
 pub(super) async fn run(args: Log) -> anyhow::Result<()> {
+    let show = |line: &[u8]| match args.output {
+        Some(LogForm::Json) => print(&(String::from_utf8_lossy(line) + "\n")),
+        None => {
+            let line: Value = serde_json::from_slice(line)?;
+            match line["error"].as_str() {
+                Some(error) => anyhow::bail!("{error}"),
+                None => print(&one_line(&line)),
+            }
+        }
+    };
+    if let Some(cluster) = InFleet::of(&args.server)? {
+        return cluster.log(args.since, args.follow, show).await;
+    }
     let follow = u8::from(args.follow);
     let path = format!("/log?since={}&follow={follow}", args.since);
     let client = Client::of(&args.server).await?;
     tell_whose(&client);
-    client
-        .lines(&path, |line| match args.output {
-            Some(LogForm::Json) => print(&(String::from_utf8_lossy(line) + "\n")),
-            None => {
-                let line: Value = serde_json::from_slice(line)?;
-                match line["error"].as_str() {
-                    Some(error) => anyhow::bail!("{error}"),
-                    None => print(&one_line(&line)),
-                }
-            }
-        })
-        .await
+    client.lines(&path, show).await
 }
 
 /// `12  2026-01-31T08:15:00Z  upsert  HTTPRoute default/web  generation 3`

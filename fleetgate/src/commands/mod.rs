@@ -6,8 +6,11 @@ mod cluster;
 mod diff;
 mod get;
 mod hub_init;
+mod in_hub;
 mod log;
+mod process;
 pub(crate) mod standalone;
+mod status;
 mod table;
 mod translate;
 mod version;
@@ -25,13 +28,20 @@ use crate::client::Client;
 /// A sentence for the user.
 pub(crate) fn run(command: Command) -> anyhow::Result<bool> {
     match command {
-        Command::Standalone(args) => standalone::run(*args)?,
+        Command::Standalone(args) => standalone::run(*args, None)?,
+        Command::Agent(args) => standalone::run(args.standalone, Some(&args.member))?,
+        Command::Translator(args) => in_hub::run(&args.hub, in_hub::translator(&args))?,
+        Command::Distributor(args) => in_hub::run(&args.hub, in_hub::distributor(&args))?,
+        Command::Status(args) => block_on(status::run(args))?,
         Command::Translate(args) => return translate::run(&args),
         Command::Bootstrap(args) => bootstrap::run(&args)?,
         Command::Get(args) => block_on(get::run(args))?,
         Command::Log(args) => block_on(log::run(args))?,
         Command::Diff(args) => block_on(diff::run(args))?,
         Command::Hub(HubCommand::Init(args)) => block_on(hub_init::run(args))?,
+        Command::Hub(HubCommand::RemoveReplica { address, access }) => {
+            block_on(status::remove_replica(address, access))?
+        }
         Command::Cluster(command) => block_on(cluster::run(command))?,
         Command::Completions { shell } => {
             clap_complete::generate(shell, &mut Cli::command(), "fleetgate", &mut std::io::stdout());

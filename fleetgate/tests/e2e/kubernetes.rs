@@ -13,8 +13,8 @@ use crate::harness::{
 };
 
 /// Set for the part that runs inside.
-const INSIDE: &str = "FLEETGATE_TEST_INSIDE_BED";
-const PORT: u16 = 10080;
+pub(crate) const INSIDE: &str = "FLEETGATE_TEST_INSIDE_BED";
+pub(crate) const PORT: u16 = 10080;
 
 const OBJECTS: &str = r#"
 apiVersion: v1
@@ -41,7 +41,7 @@ fn a_cluster_is_served_and_told() {
     bed.run_test("kubernetes::inside_a_bed", INSIDE);
 }
 
-async fn answers(host: &str, status: u16) {
+pub(crate) async fn answers(host: &str, status: u16) {
     let request = Ask::get(host, "/hello");
     until(&format!("{host} answers {status}"), async || match ask(PORT, &request).await {
         Ok(answer) if answer.status == status => Ok(()),
@@ -50,7 +50,7 @@ async fn answers(host: &str, status: u16) {
     .await;
 }
 
-fn fleetgate(dir: &Path) -> Program {
+pub(crate) fn fleetgate(dir: &Path) -> Program {
     let mut command = Command::new(env!("CARGO_BIN_EXE_fleetgate"));
     command.args(["standalone", "--kubernetes", "--xds-listen", "127.0.0.1:18000"]);
     command.args(["--xds-service", "127.0.0.1:18000", "--state-dir"]).arg(dir.join("state"));
@@ -73,19 +73,16 @@ fn envoy(dir: &Path) -> Program {
     Program::start(&mut command, &dir.join("envoy.log"))
 }
 
-/// Runs in the namespaces of a bed.
-#[tokio::test]
-#[ignore = "a part of another test"]
-async fn inside_a_bed() {
-    let Some(dir) = needs::started_by_another_test(INSIDE) else { return };
+/// Starts fleetgate, a backend and an Envoy, and waits until a route is served.
+pub(crate) async fn served(dir: &Path) -> [Program; 3] {
     apply_definitions().await;
     apply(&format!("{CLASS}{OBJECTS}---\n{ECHO}"));
     let echo = Path::new(env!("CARGO_BIN_EXE_fleetgate")).with_file_name("echo");
-    let _echo = Program::start(
+    let echo = Program::start(
         Command::new(echo).args(["--listen", ECHO_ADDRESS, "--name", "blue"]),
         &dir.join("echo.log"),
     );
-    let control_plane = fleetgate(&dir);
+    let control_plane = fleetgate(dir);
     until("the authority is there", async || {
         let found = Command::new("kubectl")
             .args(["-n", "fleetgate-system", "get", "secret", "fleetgate-xds-ca"])
@@ -97,8 +94,17 @@ async fn inside_a_bed() {
     let stranger =
         Command::new("curl").args(["-sk", "--max-time", "5", "https://127.0.0.1:18000/"]).output().unwrap();
     assert!(!stranger.status.success() && stranger.stdout.is_empty());
-    let _envoy = envoy(&dir);
+    let envoy = envoy(dir);
     answers("any.example.com", 200).await;
+    [control_plane, echo, envoy]
+}
+
+/// Runs in the namespaces of a bed.
+#[tokio::test]
+#[ignore = "a part of another test"]
+async fn inside_a_bed() {
+    let Some(dir) = needs::started_by_another_test(INSIDE) else { return };
+    let [control_plane, _echo, _envoy] = served(&dir).await;
     statuses_are_written().await;
     edits_are_live().await;
 
@@ -127,7 +133,7 @@ async fn inside_a_bed() {
     .await;
 }
 
-async fn statuses_are_written() {
+pub(crate) async fn statuses_are_written() {
     until("the Gateway is programmed", async || {
         let status = &object("gateway", "web")["status"];
         let told =
@@ -143,7 +149,7 @@ async fn statuses_are_written() {
     assert_eq!(condition(&parent["conditions"], "ResolvedRefs"), "True at 1");
 }
 
-async fn edits_are_live() {
+pub(crate) async fn edits_are_live() {
     let others = json!({
         "parentRef": {"group": "gateway.networking.k8s.io", "kind": "Gateway", "name": "theirs"},
         "controllerName": "example.com/other",

@@ -19,6 +19,7 @@ mod cors;
 mod errors;
 mod experimental;
 mod faults;
+mod fleet;
 mod framing;
 mod grants;
 mod grpc;

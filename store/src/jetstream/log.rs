@@ -76,15 +76,6 @@ impl JetStreamLog {
         let _ = self.log.is_replaced.subscribe().wait_for(|is_replaced| *is_replaced).await;
     }
 
-    /// The current state and its revision. Prefer it to `state_at(head)`, which is [`Error::Compacted`] if an object
-    /// runs through all of its history during the call.
-    ///
-    /// # Errors
-    /// If the log cannot be read.
-    pub async fn state(&self) -> Result<(Revision, Vec<(Revision, Event)>), Error> {
-        retried(|| self.log.state(None, None)).await
-    }
-
     /// One cluster's part of [`EventLog::state_at`].
     ///
     /// # Errors
@@ -213,6 +204,10 @@ impl EventLog for JetStreamLog {
 
     async fn state_at(&self, revision: Revision) -> Result<Vec<Entry>, Error> {
         Ok(retried(|| self.log.state(None, Some(revision))).await?.1)
+    }
+
+    async fn current(&self) -> Result<(Revision, Vec<Entry>), Error> {
+        retried(|| self.log.state(None, None)).await
     }
 
     async fn compact(&self, keep: usize) -> Result<Compaction, Error> {

@@ -9,9 +9,11 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 mod nats;
+mod ports;
 mod skip;
 
 pub use nats::Nats;
+pub use ports::free_port;
 pub use skip::{SKIPS, skip};
 
 const NATS_SERVER: &str = "nats-server-2.15.2/nats-server";

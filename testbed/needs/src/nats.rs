@@ -2,7 +2,7 @@
 
 use std::fs::{self, File};
 use std::io::{self, Read, Write};
-use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::net::{SocketAddr, TcpStream};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
@@ -35,18 +35,12 @@ impl Nats {
     /// # Errors
     /// If `dir` cannot be written, or as [`Nats::wait_ready`].
     pub fn start(program: &Path, dir: &Path, count: usize, extra: &str) -> io::Result<Nats> {
-        // Routes and restarts need ports that are known ahead. They are held until all are picked.
-        let mut held = Vec::new();
-        let mut pick = || {
-            let listener = TcpListener::bind("127.0.0.1:0")?;
-            let address = listener.local_addr();
-            held.push(listener);
-            address
-        };
+        // Routes and restarts need ports that are known ahead, and that no outgoing connection takes meanwhile.
+        let pick = || SocketAddr::from(([127, 0, 0, 1], crate::free_port()));
         let mut servers = Vec::new();
         for index in 0..count {
             let dir = dir.join(format!("n{index}"));
-            servers.push(Server { dir, client: pick()?, monitor: pick()?, route: pick()?, process: None });
+            servers.push(Server { dir, client: pick(), monitor: pick(), route: pick(), process: None });
         }
         let routes: Vec<_> = servers.iter().map(|server| format!("nats://{}", server.route)).collect();
         for (index, Server { dir, client, monitor, route, .. }) in servers.iter().enumerate() {
@@ -61,7 +55,6 @@ impl Nats {
             fs::create_dir_all(dir)?;
             fs::write(dir.join("nats.conf"), format!("{config}{extra}\n"))?;
         }
-        drop(held);
         let mut nats = Nats { program: program.to_owned(), servers };
         (0..count).try_for_each(|index| nats.restart(index))?;
         nats.wait_ready()?;

@@ -54,29 +54,36 @@ pub(crate) fn run_tools(print: Option<&str>) -> Outcome {
 }
 
 /// Programs of the system that a test bed uses, and Debian's packages of them.
-const SYSTEM: [(&str, &str); 4] =
+pub(crate) const SYSTEM: [(&str, &str); 4] =
     [("ip", "iproute2"), ("nft", "nftables"), ("nsenter", "util-linux"), ("curl", "curl")];
 
-/// All that a test bed needs.
-pub(crate) fn testbed() -> Outcome {
-    let missing: Vec<&str> = SYSTEM
-        .into_iter()
+/// Adds Debian's packages of the programs that are missing.
+pub(crate) fn system(programs: &[(&str, &str)]) -> Outcome {
+    let missing: Vec<&str> = programs
+        .iter()
+        .copied()
         .filter(|(program, _)| {
             !works(&mut command(program, &["--version"])) && !works(&mut command(program, &["-V"]))
         })
         .map(|(_, package)| package)
         .collect();
     if !missing.is_empty() {
-        eprintln!("the test bed needs {}; adding them with apt-get", missing.join(", "));
+        eprintln!("the tests need {}; adding them with apt-get", missing.join(", "));
         let install = [&["install", "-y", "-qq"], &missing[..]].concat();
         if !works(&mut command("apt-get", &["update", "-qq"])) || !works(&mut command("apt-get", &install)) {
             let missing = missing.join(" ");
             return Err(format!(
-                "the test bed needs programs that are missing and could not be added: as root, run \
+                "the tests need programs that are missing and could not be added: as root, run \
                  `apt-get update && apt-get install {missing}` (or your system's like), and run this again"
             ));
         }
     }
+    Ok(())
+}
+
+/// All that a test bed needs.
+pub(crate) fn testbed() -> Outcome {
+    system(&SYSTEM)?;
     for path in [
         kubernetes::etcd,
         kubernetes::api_server,

@@ -7,14 +7,16 @@ use std::time::Duration;
 use agent::Field;
 use anyhow::Context;
 use ingest::directory;
+use join::Location;
 use proto::ClusterId;
 use tokio::sync::watch;
 
 use super::limits;
+use super::member::Applicant;
 use super::pipeline::{Mode, Pipeline};
 use super::wiring::{Authenticator, XDS_SOCKET, bind_private, bind_xds};
 use crate::admin;
-use crate::args::Standalone;
+use crate::args::{Member, Standalone};
 use crate::envoy::{self, LocalEnvoys, Stop};
 use crate::listen::Listen;
 use crate::state_dir::{self, StateDir};
@@ -24,7 +26,7 @@ use crate::token::Tokens;
 ///
 /// # Errors
 /// If it cannot start.
-pub(super) async fn run(args: Standalone, config: PathBuf) -> anyhow::Result<()> {
+pub(super) async fn run(args: Standalone, member: Option<&Member>, config: PathBuf) -> anyhow::Result<()> {
     // Everything that can refuse to start comes before the first event is taken.
     std::fs::read_dir(&config).with_context(|| {
         format!("cannot read the config directory {}: create it or correct --config", config.display())
@@ -41,7 +43,8 @@ pub(super) async fn run(args: Standalone, config: PathBuf) -> anyhow::Result<()>
         managed = Listen::Unix(PathBuf::from(format!("../{XDS_SOCKET}")));
     }
     let admin = admin::bind(args.admin).await?;
-    let pipeline = Pipeline::open(&args, state, translate::Env::default(), program.is_some()).await?;
+    let applicant = Applicant::apply(member, Location::Directory(state.join("credentials"))).await?;
+    let pipeline = Pipeline::open(&args, member, state, translate::Env::default(), program.is_some()).await?;
     let directory_grace = Duration::from_secs(args.directory_grace.into());
     let source = directory::Options {
         epoch: pipeline.epoch(),
@@ -76,6 +79,8 @@ pub(super) async fn run(args: Standalone, config: PathBuf) -> anyhow::Result<()>
         authenticator: Arc::new(Authenticator(tokens)),
         admin,
         health: None,
+        // A directory has one replica, which leads.
+        joined: applicant.map(|applicant| applicant.joined("agent".to_owned(), watch::channel(true).1)),
         peers: None,
         proxies,
     };

@@ -1,6 +1,5 @@
 //! `--kubernetes`: objects from an API server, Envoys as pods.
 
-use std::net::SocketAddr;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
@@ -9,14 +8,16 @@ use agent::{Agent, ByCertificate, Field, Installation, Work};
 use anyhow::Context;
 use distribute::Listener;
 use ingest::kubernetes::source;
-use tokio::net::TcpListener;
+use join::Location;
 use tokio::time::Instant;
 
 use super::limits;
+use super::member::Applicant;
 use super::pipeline::{Mode, Pipeline};
 use crate::admin;
-use crate::args::{Kubernetes, Standalone};
+use crate::args::{Kubernetes, Member, Standalone};
 use crate::causes::causes;
+use crate::commands::process::bind;
 use crate::kubernetes::{connect, may_pass};
 use crate::state_dir::{self, StateDir};
 
@@ -28,20 +29,22 @@ const START_PAUSE: Duration = Duration::from_secs(1);
 ///
 /// # Errors
 /// If it cannot start.
-pub(super) async fn run(args: Standalone) -> anyhow::Result<()> {
+pub(super) async fn run(args: Standalone, member: Option<&Member>) -> anyhow::Result<()> {
     let kubernetes = &args.kubernetes;
     let (host, port) = kubernetes.cluster.xds_service()?;
     let namespaces = kubernetes.watched.names();
     let state = StateDir::lock(&state_dir::resolve(args.state_dir.as_deref(), Path::new("/kubernetes"))?)?;
     let installation = kubernetes.installation();
     let mut agent = reach(kubernetes, &installation).await?;
+    let credentials = Location::secret(agent.client(), &installation.namespace, join::SECRET);
+    let applicant = Applicant::apply(member, credentials).await?;
     let tls = agent.server_tls(&host)?;
     let xds = bind(kubernetes.xds_listen, "xDS", "--xds-listen").await?;
     let health = bind(kubernetes.health, "health", "--health").await?;
     let replicas = bind(kubernetes.replica_listen, "other replicas", "--replica-listen").await?;
     let admin = admin::bind(args.admin).await?;
     let env = translate::Env { controller_name: installation.controller, ..translate::Env::pods() };
-    let pipeline = Pipeline::open(&args, state, env, true).await?;
+    let pipeline = Pipeline::open(&args, member, state, env, true).await?;
     let options = source::Options {
         cluster: installation.cluster,
         epoch: pipeline.epoch(),
@@ -81,6 +84,7 @@ pub(super) async fn run(args: Standalone) -> anyhow::Result<()> {
         authenticator: Arc::new(ByCertificate),
         admin,
         health: Some(health),
+        joined: applicant.map(|applicant| applicant.joined(agent.name().to_owned(), peers.leads())),
         peers: Some(peers),
         proxies: None,
     };
@@ -106,9 +110,4 @@ async fn reach(kubernetes: &Kubernetes, installation: &Installation) -> anyhow::
             reached => return reached,
         }
     }
-}
-
-async fn bind(address: SocketAddr, what: &str, flag: &str) -> anyhow::Result<TcpListener> {
-    let problem = || format!("cannot serve {what} at {address}: free it or choose another with {flag}");
-    TcpListener::bind(address).await.with_context(problem)
 }

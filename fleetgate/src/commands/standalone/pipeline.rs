@@ -1,25 +1,27 @@
 //! What all modes have in common: log, engine, xDS server, statuses, admin endpoint.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use agent::{Classes, InUse, Locate, Peers, Relay, Source, Statuses};
 use anyhow::Context;
 use distribute::{Authenticate, Listener};
+use futures_util::future::BoxFuture;
 use ingest::directory::{Batch, Logged};
 use metrics_exporter_prometheus::PrometheusHandle;
 use proto::{Epoch, Feedback};
-use shard::{Options, Translator, Writer};
-use store::{EventLog, FileSnapshots, SledLog};
+use shard::{Options, Writer};
+use store::{EventLog, SledLog};
 use tokio::net::TcpListener;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{mpsc, watch};
 use tokio::task::{JoinHandle, JoinSet};
 
 use super::outputs::Wired;
+use super::translating::Translating;
 use super::wiring::serve_xds;
 use crate::admin::{self, Admin};
-use crate::args::Standalone;
+use crate::args::{Member, Standalone};
+use crate::commands::process::raise_open_files;
 use crate::envoy::Stop;
 use crate::state_dir::{self, StateDir};
 
@@ -32,7 +34,7 @@ pub(super) struct Pipeline {
     env: translate::Env,
     classes: Classes,
     writer: Writer<Wired>,
-    translator: Translator,
+    translator: Translating,
     feedback: mpsc::UnboundedReceiver<Feedback>,
     stops: (tokio::signal::unix::Signal, tokio::signal::unix::Signal),
 }
@@ -49,6 +51,8 @@ pub(super) struct Mode {
     pub(super) admin: TcpListener,
     /// Where its probes ask, if not at the admin endpoint.
     pub(super) health: Option<TcpListener>,
+    /// Of an agent: resolves once its cluster is in the fleet.
+    pub(super) joined: Option<BoxFuture<'static, uplink::Hub>>,
     /// The other replicas, where there can be some.
     pub(super) peers: Option<Arc<Peers>>,
     /// Ends on the signal to stop; what it keeps running ends with it.
@@ -62,6 +66,7 @@ impl Pipeline {
     /// If something cannot be opened.
     pub(super) async fn open(
         args: &Standalone,
+        member: Option<&Member>,
         state: StateDir,
         env: translate::Env,
         needs_proxies: bool,
@@ -69,7 +74,6 @@ impl Pipeline {
         let stops = (signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?);
         let prometheus = crate::metrics::install()?;
         let log: Arc<dyn EventLog> = Arc::new(SledLog::open(&state.join("log"))?);
-        let snapshots = Arc::new(FileSnapshots::open(&state.join("snapshot"))?);
         let (tell, feedback) = mpsc::unbounded_channel();
         let options = distribute::Options {
             route_table_size: args.route_table_size as usize,
@@ -82,9 +86,9 @@ impl Pipeline {
         let outputs = Arc::new(Wired(Arc::clone(&relay)));
         let options = Options { history: args.history as usize, ..Options::default() };
         let writer = Writer::new(Arc::clone(&log), Arc::clone(&outputs));
-        let translator: Translator =
-            Translator::restore(Arc::clone(&log), snapshots, env.clone(), options, outputs).await?;
-        let (objects, revision) = (translator.objects().count(), translator.revision());
+        let translator =
+            Translating::restore(member, (&state, Arc::clone(&log)), env.clone(), options, outputs).await?;
+        let (objects, revision) = (translator.objects().count(), *log.watch_head().borrow());
         tracing::info!("restored {objects} objects at revision {revision}");
         let classes = Classes::new(env.controller_name.clone(), translator.objects());
         Ok(Pipeline { state, relay, prometheus, log, env, classes, writer, translator, feedback, stops })
@@ -122,7 +126,9 @@ impl Pipeline {
         });
         let aside = admin::Aside::new()?;
         if let Some(listener) = mode.health {
-            aside.spawn(admin::serve_health(listener.into_std()?, Arc::clone(&admin)));
+            let (statuses, dir) = (Arc::clone(&admin.statuses), admin.log_dir.clone());
+            let missing = move || statuses.missing_to_serve();
+            aside.spawn(admin::serve_health(listener.into_std()?, self.prometheus.clone(), dir, missing));
         }
         aside.spawn(admin::serve(mode.admin.into_std()?, admin));
         let statuses = Arc::clone(&self.relay.statuses);
@@ -141,9 +147,10 @@ impl Pipeline {
         // In one task: what one hands the other wakes no thread.
         let (batches, durable) = mpsc::channel(16);
         let writer = self.writer.run(events_receiver, batches, stopped);
-        let translator = self.translator.run(durable, self.feedback);
+        let translator =
+            self.translator.run(mode.joined, Arc::clone(&self.relay.statuses), durable, self.feedback);
         let shard = tokio::spawn(async { tokio::join!(writer, translator) });
-        let upkeep = tokio::spawn(upkeep(self.prometheus));
+        let upkeep = tokio::spawn(crate::metrics::upkeep(self.prometheus));
         let failure = tokio::select! {
             _ = self.stops.0.recv() => None,
             _ = self.stops.1.recv() => None,
@@ -183,28 +190,11 @@ impl Pipeline {
     }
 }
 
-/// Takes what the system allows of open files, and says how many that are.
-fn raise_open_files() -> usize {
-    use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
-    let limit = getrlimit(Resource::Nofile);
-    // Refused, it stays as it is.
-    let _ = setrlimit(Resource::Nofile, Rlimit { current: limit.maximum, maximum: limit.maximum });
-    getrlimit(Resource::Nofile).current.and_then(|files| files.try_into().ok()).unwrap_or(usize::MAX)
-}
-
 /// Connections leave files for the log and the source.
 fn within(files: usize, options: distribute::Options) -> distribute::Options {
     distribute::Options {
         max_streams: options.max_streams.min(files / 2),
         max_unknown_connections: options.max_unknown_connections.min(files / 8),
         ..options
-    }
-}
-
-/// Histograms keep every sample until somebody asks or this is called.
-async fn upkeep(prometheus: PrometheusHandle) {
-    loop {
-        tokio::time::sleep(Duration::from_secs(5)).await;
-        prometheus.run_upkeep();
     }
 }

@@ -1,4 +1,4 @@
-//! A running `fleetgate standalone`.
+//! A running `fleetgate standalone`, or an agent.
 
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
@@ -9,7 +9,7 @@ use serde_json::Value;
 use tokio::sync::OnceCell;
 
 use super::client::{Ask, Connection, ask};
-use super::ports::free_port;
+use super::free_port;
 use super::wait::{DEADLINE, until};
 use super::yaml::gateway;
 
@@ -27,6 +27,8 @@ pub(crate) struct Instance {
     pub(crate) http: u16,
     /// Port of the admin endpoint.
     pub(crate) admin: u16,
+    /// The build that the next start takes.
+    pub(crate) program: PathBuf,
     xds: u16,
     dir: PathBuf,
     envoy: PathBuf,
@@ -71,6 +73,11 @@ impl Instance {
 
     /// Starts one with more arguments and does not wait.
     pub(crate) fn spawn_with(arguments: &[&str]) -> Option<Instance> {
+        Instance::spawn_as("standalone", arguments)
+    }
+
+    /// The same with a command that has the flags of `standalone`.
+    pub(crate) fn spawn_as(command: &str, arguments: &[&str]) -> Option<Instance> {
         let envoy = needed()?;
         let dir = tempfile::Builder::new().prefix("fleetgate-e2e-").tempdir().unwrap().keep();
         fs::create_dir(dir.join("config")).unwrap();
@@ -89,9 +96,11 @@ impl Instance {
         guard.args(["-c", GUARD]).arg(&dir);
         let guard = quiet(&mut guard).stdin(Stdio::piped()).spawn().unwrap();
         let (admin, xds) = (free_port(), free_port());
-        let arguments: Vec<String> = arguments.iter().map(|argument| (*argument).to_owned()).collect();
-        let child = spawn(&dir, &envoy, admin, xds, &arguments);
-        Some(Instance { http, admin, xds, dir, envoy, arguments, child, guard })
+        let arguments: Vec<String> =
+            [&[command], arguments].concat().into_iter().map(str::to_owned).collect();
+        let program = PathBuf::from(env!("CARGO_BIN_EXE_fleetgate"));
+        let child = spawn(&program, &dir, &envoy, admin, xds, &arguments);
+        Some(Instance { http, admin, program, xds, dir, envoy, arguments, child, guard })
     }
 
     /// Waits until `/readyz` says so.
@@ -141,11 +150,7 @@ impl Instance {
 
     /// Sum of a metric over its labels.
     pub(crate) async fn metric(&self, name: &str) -> f64 {
-        let page = self.page("/metrics").await;
-        let lines = page
-            .lines()
-            .filter(|line| line.strip_prefix(name).is_some_and(|rest| rest.starts_with(['{', ' '])));
-        lines.filter_map(|line| line.rsplit_once(' ')?.1.parse::<f64>().ok()).sum()
+        sum_of(&self.page("/metrics").await, name)
     }
 
     /// What fleetgate wrote.
@@ -173,6 +178,11 @@ impl Instance {
         answer.body
     }
 
+    /// Process id of fleetgate.
+    pub(crate) fn pid(&self) -> u32 {
+        self.child.id()
+    }
+
     /// The state directory.
     pub(crate) fn state(&self) -> PathBuf {
         self.dir.join("state")
@@ -193,7 +203,7 @@ impl Instance {
 
     /// Starts fleetgate again after it ended, on the same directories and addresses.
     pub(crate) async fn restart(&mut self) {
-        self.child = spawn(&self.dir, &self.envoy, self.admin, self.xds, &self.arguments);
+        self.child = spawn(&self.program, &self.dir, &self.envoy, self.admin, self.xds, &self.arguments);
         self.ready().await;
     }
 }
@@ -210,16 +220,25 @@ impl Drop for Instance {
     }
 }
 
+/// Sum of a metric over its labels, in a page of metrics.
+pub(crate) fn sum_of(page: &str, name: &str) -> f64 {
+    let lines =
+        page.lines().filter(|line| line.strip_prefix(name).is_some_and(|rest| rest.starts_with(['{', ' '])));
+    lines.filter_map(|line| line.rsplit_once(' ')?.1.parse::<f64>().ok()).sum()
+}
+
 /// Sends a signal to a process of ours.
 pub(crate) fn kill(signal: &str, pid: u32) {
     let _ = quiet(Command::new("kill").args([&format!("-{signal}"), &pid.to_string()])).status();
 }
 
-fn spawn(dir: &Path, envoy: &Path, admin: u16, xds: u16, arguments: &[String]) -> Child {
+fn spawn(program: &Path, dir: &Path, envoy: &Path, admin: u16, xds: u16, arguments: &[String]) -> Child {
     let log = File::options().create(true).append(true).open(dir.join("fleetgate.log")).unwrap();
     // With the laxest mask that there is: what must be private has to see to it by itself.
     Command::new("sh")
-        .args(["-c", "umask 0; exec \"$0\" \"$@\"", env!("CARGO_BIN_EXE_fleetgate"), "standalone"])
+        .args(["-c", "umask 0; exec \"$0\" \"$@\""])
+        .arg(program)
+        .args(arguments)
         .arg("--config")
         .arg(dir.join("config"))
         .arg("--state-dir")
@@ -227,7 +246,6 @@ fn spawn(dir: &Path, envoy: &Path, admin: u16, xds: u16, arguments: &[String]) -
         .args(["--xds", &format!("127.0.0.1:{xds}"), "--admin", &format!("127.0.0.1:{admin}")])
         .arg("--envoy")
         .arg(envoy)
-        .args(arguments)
         // Set by cargo: Envoy looks for modules there, too.
         .env_remove("LD_LIBRARY_PATH")
         .stdin(Stdio::null())

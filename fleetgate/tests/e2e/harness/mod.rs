@@ -6,7 +6,6 @@ mod certificates;
 mod client;
 mod instance;
 mod kubectl;
-mod ports;
 mod program;
 mod scene;
 mod traffic;
@@ -18,11 +17,11 @@ pub(crate) use api_proxy::{ApiProxy, Fault};
 pub(crate) use bed::{Bed, CLASS, ECHO, ECHO_ADDRESS};
 pub(crate) use certificates::{Authority, Identity};
 pub(crate) use client::{Answer, Ask, Connection, ask, ask_at};
-pub(crate) use instance::{Instance, kill};
+pub(crate) use instance::{Instance, kill, sum_of};
 pub(crate) use kubectl::{
     apply, apply_definitions, condition, is_established, kubectl, object, patch, within,
 };
-pub(crate) use ports::free_port;
+pub(crate) use needs::free_port;
 pub(crate) use program::Program;
 pub(crate) use scene::Scene;
 pub(crate) use traffic::Traffic;

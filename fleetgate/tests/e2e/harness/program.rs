@@ -16,6 +16,11 @@ impl Program {
         Program(child.unwrap())
     }
 
+    /// Its process id.
+    pub(crate) fn pid(&self) -> u32 {
+        self.0.id()
+    }
+
     /// Asks it to end, and waits until it has.
     pub(crate) fn end(mut self) {
         kill("TERM", self.0.id());

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::time::Duration;
 
 use tokio::task::JoinHandle;
 
@@ -18,10 +19,15 @@ pub(crate) struct Traffic {
 impl Traffic {
     /// Starts asking; returns after the first answers.
     pub(crate) async fn start(port: u16, request: &Ask) -> Traffic {
+        Traffic::paced(port, request, Duration::ZERO).await
+    }
+
+    /// The same with a pause after each answer, for tests that take long.
+    pub(crate) async fn paced(port: u16, request: &Ask, pause: Duration) -> Traffic {
         let stop = Arc::new(AtomicBool::new(false));
         let count = Arc::new(AtomicUsize::new(0));
         let clients = [true, false].map(|keep| {
-            tokio::spawn(client(port, request.clone(), keep, Arc::clone(&stop), Arc::clone(&count)))
+            tokio::spawn(client(port, request.clone(), keep, pause, Arc::clone(&stop), Arc::clone(&count)))
         });
         let traffic = Traffic { stop, count, clients: clients.into() };
         traffic.more(20).await;
@@ -48,14 +54,15 @@ impl Traffic {
         all
     }
 
-    /// Stops, and panics if there was an answer other than these: status and backend.
-    pub(crate) async fn stop_with_only(self, allowed: &[(u16, &str)]) {
+    /// Stops, and panics if there was an answer other than these: status and backend. Gives their count.
+    pub(crate) async fn stop_with_only(self, allowed: &[(u16, &str)]) -> usize {
         let all = self.stop().await;
         for (index, answer) in all.iter().enumerate() {
             let brief = answer.as_ref().map(Answer::brief);
             let fine = allowed.iter().any(|(status, pod)| brief == Ok((*status, (*pod).to_owned())));
             assert!(fine, "answer {index} of {}: {answer:?}", all.len());
         }
+        all.len()
     }
 }
 
@@ -63,6 +70,7 @@ async fn client(
     port: u16,
     request: Ask,
     keep: bool,
+    pause: Duration,
     stop: Arc<AtomicBool>,
     count: Arc<AtomicUsize>,
 ) -> Vec<Result<Answer, String>> {
@@ -84,6 +92,9 @@ async fn client(
         }
         answers.push(answer);
         count.fetch_add(1, Ordering::Relaxed);
+        if !pause.is_zero() {
+            tokio::time::sleep(pause).await;
+        }
     }
     answers
 }

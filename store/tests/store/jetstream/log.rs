@@ -131,7 +131,7 @@ async fn history_and_age_take_old_versions_only() {
     assert_eq!(log.compact(2).await.unwrap().dropped, 2);
     assert_eq!(log.compact(2).await.unwrap().dropped, 0, "a cluster's newest event stays");
     assert_eq!(
-        log.state().await.unwrap(),
+        log.current().await.unwrap(),
         (Revision(8), vec![(Revision(1), upsert("east", "a", 1)), hot(8)])
     );
     assert!(!east.is_replaced().await.unwrap());

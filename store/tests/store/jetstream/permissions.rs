@@ -108,7 +108,7 @@ async fn a_forgery_is_unknown_and_its_senders() {
     for payload in [upsert("west", "a", 2).encode(), vec![255; 9], Vec::new()] {
         assert!(is_taken(&east, &subject("east"), HeaderMap::new(), payload.clone()).await);
         assert!(is_taken(&east, "fleet.v1.0.east.*.=.=61", HeaderMap::new(), payload).await);
-        let (_, state) = log.state().await.unwrap();
+        let (_, state) = log.current().await.unwrap();
         let [(_, west), (_, event)] = &state[..] else { panic!("{state:?}") };
         assert_eq!((west, &event.key), (&upsert("west", "a", 1), &upsert("east", "a", 1).key));
         assert!(matches!(event.change, Change::Unknown(_)));

@@ -1,4 +1,4 @@
-//! Ports for Envoy and fleetgate to bind.
+//! Ports for other programs to bind.
 
 use std::net::{Ipv4Addr, TcpListener};
 use std::sync::atomic::{AtomicU16, Ordering};
@@ -10,9 +10,12 @@ const LAST: u16 = 32_000;
 static NEXT: AtomicU16 = AtomicU16::new(0);
 
 /// A loopback port that is free now and that nothing in this process takes later. Tried by binding it.
-pub(crate) fn free_port() -> u16 {
+///
+/// # Panics
+/// If there is none.
+pub fn free_port() -> u16 {
     let span = LAST - FIRST;
-    let offset = u16::try_from(std::process::id().wrapping_mul(61) % u32::from(span)).unwrap();
+    let offset = (std::process::id().wrapping_mul(61) % u32::from(span)) as u16;
     for _ in 0..span {
         let next = NEXT.fetch_add(1, Ordering::Relaxed) % span;
         let port = FIRST + (offset + next) % span;

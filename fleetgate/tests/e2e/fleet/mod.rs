@@ -1,0 +1,7 @@
+//! A fleet of real processes: NATS, translators, distributors, agents, Envoys.
+
+mod cable;
+mod chaos;
+mod in_kubernetes;
+mod scene;
+mod serving;
