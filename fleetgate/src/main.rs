@@ -5,6 +5,8 @@ mod args;
 mod causes;
 mod client;
 mod commands;
+#[cfg(test)]
+mod definitions;
 mod envoy;
 #[cfg(test)]
 mod features_page;

@@ -34,7 +34,7 @@ pub use ::engine::{Snapshot, StageStats, Stats};
 pub use attach::supported::{EXPERIMENTAL_FEATURES, EXPERIMENTAL_POD_FEATURES, FEATURES, POD_FEATURES};
 pub use engine::Engine;
 pub use env::{Env, Placement};
-pub use model::{services_of, validate};
+pub use model::{Crd, crds, services_of, validate};
 
 pub use proto::KEPT_CLASS;
 

@@ -51,6 +51,7 @@ mod rewrites;
 mod rights;
 mod route_options;
 mod routing;
+mod rows;
 mod secrecy;
 mod sessions;
 mod tcp_routes;

@@ -48,7 +48,7 @@ impl<'de> Deserialize<'de> for GepDuration {
 }
 
 /// A duration as Go reads it, and as protobuf's JSON has it: `5s`, `1.5s`, `1m30s`, `250ms`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub(crate) struct GoDuration(pub(crate) Duration);
 
 impl GoDuration {

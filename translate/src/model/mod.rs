@@ -3,7 +3,9 @@
 //! An object is decoded once, here. One that does not decode becomes a fault with the field's path.
 
 mod backend_tls_policy;
+mod block;
 mod core;
+mod crd;
 mod definition;
 mod duration;
 mod gateway;
@@ -18,6 +20,7 @@ mod options;
 mod reference;
 mod reference_grant;
 mod route_option;
+mod scalars;
 mod services;
 mod upstream;
 mod validate;
@@ -37,6 +40,9 @@ pub(crate) use self::core::{
     Secret, Service, ServicePort,
 };
 pub(crate) use backend_tls_policy::{BackendTlsPolicy, SubjectAltName, Validation};
+pub(crate) use block::{Block, Fields, api, api_enums};
+pub(crate) use crd::at_most_one;
+pub use crd::{Crd, crds};
 pub(crate) use definition::CustomResourceDefinition;
 pub(crate) use duration::{GepDuration, GoDuration};
 pub(crate) use gateway::{AllowedRoutes, Gateway, GatewayClass, Listener, RouteNamespaces};
@@ -54,6 +60,7 @@ pub(crate) use options::{CorsOptions, HeaderToAdd, Options};
 pub(crate) use reference::{ParentRef, Reference, TargetRef};
 pub(crate) use reference_grant::ReferenceGrant;
 pub(crate) use route_option::RouteOption;
+pub(crate) use scalars::{Base64, Int64, Percent, Within};
 pub use services::services_of;
 pub(crate) use upstream::{Host, StaticHosts, Upstream};
 pub use validate::validate;

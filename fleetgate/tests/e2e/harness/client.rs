@@ -14,7 +14,7 @@ use loadtest::backend::Echo;
 use rustls::RootCertStore;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
-use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::io::{AsyncRead, AsyncWrite, AsyncWriteExt};
 use tokio::net::{TcpStream, UnixStream};
 use tokio_rustls::TlsConnector;
 
@@ -128,6 +128,13 @@ impl Connection {
     /// HTTP/1.1 without TLS, to any address.
     pub(crate) async fn plain_to(address: SocketAddr) -> Result<Connection, String> {
         http1_over(connect(address).await?).await
+    }
+
+    /// HTTP/1.1 after some bytes, such as a header of the PROXY protocol.
+    pub(crate) async fn after(port: u16, preface: &[u8]) -> Result<Connection, String> {
+        let mut stream = connect(SocketAddr::from((Ipv4Addr::LOCALHOST, port))).await?;
+        stream.write_all(preface).await.map_err(text)?;
+        http1_over(stream).await
     }
 
     /// HTTP/1.1 over a Unix socket.

@@ -78,20 +78,21 @@ impl Instance {
 
     /// The same with a command that has the flags of `standalone`.
     pub(crate) fn spawn_as(command: &str, arguments: &[&str]) -> Option<Instance> {
-        let envoy = needed()?;
-        let dir = tempfile::Builder::new().prefix("fleetgate-e2e-").tempdir().unwrap().keep();
-        fs::create_dir(dir.join("config")).unwrap();
         let http = free_port();
         let listener = format!(
             "{{name: http, port: {http}, protocol: HTTP, allowedRoutes: {{namespaces: {{from: All}}}}}}"
         );
         let class = "apiVersion: gateway.networking.k8s.io/v1\nkind: GatewayClass\nmetadata: {name: fleetgate}\n\
                      spec: {controllerName: fleetgate.dev/gateway}\n";
-        fs::write(
-            dir.join("config/gateway.yaml"),
-            class.to_owned() + &gateway("infra", "shared", &[listener]),
-        )
-        .unwrap();
+        Instance::spawn_of(command, &(class.to_owned() + &gateway("infra", "shared", &[listener])), http, arguments)
+    }
+
+    /// Starts one with these objects alone, which have a listener at a port, and does not wait.
+    pub(crate) fn spawn_of(command: &str, objects: &str, http: u16, arguments: &[&str]) -> Option<Instance> {
+        let envoy = needed()?;
+        let dir = tempfile::Builder::new().prefix("fleetgate-e2e-").tempdir().unwrap().keep();
+        fs::create_dir(dir.join("config")).unwrap();
+        fs::write(dir.join("config/gateway.yaml"), objects).unwrap();
         let mut guard = Command::new("sh");
         guard.args(["-c", GUARD]).arg(&dir);
         let guard = quiet(&mut guard).stdin(Stdio::piped()).spawn().unwrap();
