@@ -54,6 +54,7 @@ impl Leading {
         let (updates, receiver) = mpsc::channel(64);
         let (wanted, proxies) = mpsc::channel(64);
         let (statuses, ours) = (Arc::clone(&self.statuses), Arc::clone(&self.statuses));
+        let namespace = self.reporter.namespace.clone();
         let controller = Controller {
             client: self.client.clone(),
             settings: self.settings,
@@ -66,7 +67,7 @@ impl Leading {
         let (events, write_events) = self.reporter.start(self.seen.clone());
         tokio::join!(
             finalize(self.client.clone(), self.controller.clone(), self.seen.clone(), self.classes),
-            status::write(self.client, self.controller, self.seen, receiver),
+            status::write(self.client, self.controller, namespace, self.seen, receiver),
             forward_statuses(self.statuses, &self.lease, events, updates, wanted),
             write_events,
             deploy(controller, proxies),

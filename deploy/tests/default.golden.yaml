@@ -71,14 +71,14 @@ rules:
   resources: [upstreams]
   verbs: [list, watch]
 - apiGroups: [gateway.solo.io]
-  resources: [routeoptions]
+  resources: [routeoptions, virtualhostoptions, listeneroptions, httplisteneroptions]
   verbs: [list, watch]
 # Whose status is written.
 - apiGroups: [gateway.networking.k8s.io]
   resources: [gateways/status, httproutes/status, grpcroutes/status, tlsroutes/status, tcproutes/status, listenersets/status, backendtlspolicies/status]
   verbs: [patch]
 - apiGroups: [gateway.solo.io]
-  resources: [routeoptions/status]
+  resources: [routeoptions/status, virtualhostoptions/status, listeneroptions/status, httplisteneroptions/status]
   verbs: [patch]
 # What is told of them.
 - apiGroups: [events.k8s.io]

@@ -4,6 +4,8 @@ use std::collections::BTreeSet;
 use std::fmt::Write;
 use std::path::Path;
 
+use serde_json::Value;
+
 const HEAD: &str = "\
 # Supported features
 
@@ -47,7 +49,53 @@ fn page() -> String {
         let status = if kind.status.is_some() { "yes" } else { "" };
         writeln!(page, "| {} | {group} | {status} |", kind.kind.kind()).unwrap();
     }
+    rows(&mut page);
+    translate::crds().iter().for_each(|crd| fields(&mut page, crd));
     page
+}
+
+fn rows(page: &mut String) {
+    page.push_str("\n## Rows of the extension API\n\nEach links to [an example that is a test](../examples/rows/README.md).\n\n");
+    page.push_str("| row | kinds | what it does |\n|---|---|---|\n");
+    let rows = std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("../examples/rows")).unwrap();
+    let folders: BTreeSet<_> = rows.map(|entry| entry.unwrap().path()).filter(|path| path.is_dir()).collect();
+    for folder in folders {
+        let text = std::fs::read_to_string(folder.join("checks")).unwrap();
+        let checks = ingest::yaml::compose(&text, &ingest::Limits::default()).unwrap();
+        let [row, kinds, about] = ["row", "kinds", "about"].map(|name| match &checks[name] {
+            Value::Array(all) => all.iter().filter_map(Value::as_str).collect::<Vec<_>>().join(", "),
+            one => one.as_str().unwrap().trim().to_owned(),
+        });
+        let name = folder.file_name().unwrap().display();
+        writeln!(page, "| [{row}](../examples/rows/{name}/) | {kinds} | {about} |").unwrap();
+    }
+}
+
+fn fields(page: &mut String, crd: &translate::Crd) {
+    let schema = &crd.definition["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]["spec"];
+    let (at, block) =
+        schema["properties"].get("options").map_or(("spec", schema), |block| ("spec.options", block));
+    writeln!(page, "\n### {}\n\n| supported in `{at}` | with |\n|---|---|", crd.kind.kind()).unwrap();
+    for (name, schema) in block["properties"].as_object().unwrap() {
+        writeln!(page, "| `{name}` | {} |", below(schema)).unwrap();
+    }
+    if !crd.unsupported.is_empty() {
+        page.push_str("\n| not supported, and named in the status | because |\n|---|---|\n");
+    }
+    for (reason, paths) in crd.unsupported {
+        writeln!(page, "| `{}` | {reason} |", paths.split_whitespace().collect::<Vec<_>>().join("`, `"))
+            .unwrap();
+    }
+}
+
+/// The names of all fields in a schema.
+fn below(schema: &Value) -> String {
+    let fields = schema.get("items").unwrap_or(schema)["properties"].as_object().into_iter().flatten();
+    let named = fields.map(|(name, schema)| match below(schema).as_str() {
+        "" => name.clone(),
+        inner => format!("{name} ({inner})"),
+    });
+    named.collect::<Vec<_>>().join(", ")
 }
 
 #[test]

@@ -164,6 +164,12 @@ kinds! {
         => .status(StatusPart::Ancestors);
     ROUTE_OPTION = "RouteOption.gateway.solo.io", "routeoptions", ["v1"]
         => .if_missing(Missing::Fine).status(StatusPart::AncestorsAndStates);
+    VIRTUAL_HOST_OPTION = "VirtualHostOption.gateway.solo.io", "virtualhostoptions", ["v1"]
+        => .if_missing(Missing::Fine).status(StatusPart::AncestorsAndStates);
+    LISTENER_OPTION = "ListenerOption.gateway.solo.io", "listeneroptions", ["v1"]
+        => .if_missing(Missing::Fine).status(StatusPart::AncestorsAndStates);
+    HTTP_LISTENER_OPTION = "HttpListenerOption.gateway.solo.io", "httplisteneroptions", ["v1"]
+        => .if_missing(Missing::Fine).status(StatusPart::AncestorsAndStates);
     GATEWAY = "Gateway.gateway.networking.k8s.io", "gateways", ["v1", "v1beta1"]
         => .if_missing(Missing::Fatal).status(StatusPart::Object)
         .metadata(Metadata::WithAnnotations(&["gateway.gloo.solo.io/gateway-parameters-name"]));

@@ -33,7 +33,7 @@ impl Blames {
             }
             Feedback::Nacked { acked, keys, message, cause, .. } => {
                 let refuse = |piece: &XdsKey| {
-                    let suspects = |good| newer_owners(piece, owners(piece), good, &revision_of);
+                    let suspects = |good| newer_owners(piece, message, owners(piece), good, &revision_of);
                     self.refuse(piece, message, *cause, *acked, suspects)
                 };
                 return keys.iter().flat_map(refuse).collect();
@@ -70,13 +70,32 @@ impl Blames {
 /// The objects in a piece that changed after it was last good; all of them if none did.
 fn newer_owners(
     piece: &XdsKey,
+    message: &str,
     owners: Vec<ResourceKey>,
     good: Revision,
     revision_of: impl Fn(&ResourceKey) -> Option<Revision>,
 ) -> Vec<ResourceKey> {
     let is_newer = |owner: &&ResourceKey| revision_of(owner).is_some_and(|revision| revision > good);
-    let newer = owners.iter().filter(is_newer).cloned().collect();
-    likeliest(piece.kind, newer, owners)
+    let newer: Vec<ResourceKey> = owners.iter().filter(is_newer).cloned().collect();
+    let options: Vec<ResourceKey> =
+        newer.iter().filter(|key| is_option_of(piece.kind, &key.kind)).cloned().collect();
+    // Options have what only Envoy can judge, so they come before a Gateway that is as new. But they take no port.
+    if options.is_empty() || message.contains("cannot bind") {
+        likeliest(piece.kind, newer, owners)
+    } else {
+        options
+    }
+}
+
+fn is_option_of(piece: XdsKind, kind: &Kind) -> bool {
+    match piece {
+        XdsKind::VirtualHost => *kind == Kind::VIRTUAL_HOST_OPTION,
+        XdsKind::HttpFilters => *kind == Kind::HTTP_LISTENER_OPTION,
+        XdsKind::Listener | XdsKind::ScopedListener => {
+            [Kind::LISTENER_OPTION, Kind::HTTP_LISTENER_OPTION].contains(kind)
+        }
+        _ => false,
+    }
 }
 
 /// A virtual host is made of routes, a listener of its Gateway: when such an object is among the owners, the
@@ -87,8 +106,8 @@ fn likeliest(piece: XdsKind, newer: Vec<ResourceKey>, owners: Vec<ResourceKey>) 
         XdsKind::Listener | XdsKind::ScopedListener | XdsKind::HttpFilters | XdsKind::RouteTable => {
             &[Kind::GATEWAY]
         }
-        XdsKind::Cluster => &[Kind::BACKEND_TLS_POLICY, Kind::SERVICE],
-        XdsKind::Endpoints => &[Kind::ENDPOINT_SLICE],
+        XdsKind::Cluster => &[Kind::UPSTREAM, Kind::BACKEND_TLS_POLICY, Kind::SERVICE],
+        XdsKind::Endpoints => &[Kind::UPSTREAM, Kind::ENDPOINT_SLICE],
         XdsKind::Secret => &[Kind::SECRET, Kind::CONFIG_MAP],
     };
     let choices = [&newer, &owners].into_iter().flat_map(|of| kinds.iter().map(move |kind| (of, kind)));

@@ -23,9 +23,25 @@ fn route(number: usize, shared: bool, path: &str, version: usize) -> Event {
     event(Kind::HTTP_ROUTE, "default", &format!("r{number}"), version, &object)
 }
 
+fn option(number: usize, version: usize) -> Event {
+    let object = json!({"spec": {
+        "targetRefs": [{"group": "gateway.networking.k8s.io", "kind": "HTTPRoute", "name": format!("r{number}")}],
+        "options": {"timeout": format!("{}s", version + 1), "retries": {"retryOn": "5xx"}}}});
+    event(Kind::ROUTE_OPTION, "default", &format!("o{number}"), version, &object)
+}
+
+fn resident_kib() -> usize {
+    let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
+    let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"));
+    line.and_then(|line| line.split_whitespace().next()?.parse().ok()).unwrap_or(0)
+}
+
 fn main() {
     let routes: usize = std::env::args().nth(1).and_then(|text| text.parse().ok()).unwrap_or(10_000);
-    for shared in [false, true] {
+    // Kept, so that none lives in the memory of another.
+    let mut engines = Vec::new();
+    for (shared, options) in [(false, false), (false, true), (true, false)] {
+        let before = resident_kib();
         let mut events = vec![
             event(
                 Kind::GATEWAY_CLASS,
@@ -48,6 +64,7 @@ fn main() {
             events.push(event(Kind::SERVICE, "default", &format!("s{number}"), 0, &service));
         }
         events.extend((0..routes).map(|number| route(number, shared, "/p", 0)));
+        events.extend((0..routes).filter(|_| options).map(|number| option(number, 0)));
         let mut engine = Engine::new(Env::default());
         let start = Instant::now();
         let delta = engine.apply(Revision(1), &events);
@@ -58,14 +75,18 @@ fn main() {
         let rounds = 200;
         let start = Instant::now();
         for round in 0..rounds {
-            let delta = engine.apply(Revision(2), &[route(round * 7 % routes, shared, "/q", round + 1)]);
+            let (number, version) = (round * 7 % routes, round + 1);
+            let changed =
+                if options { option(number, version) } else { route(number, shared, "/q", version) };
+            let delta = engine.apply(Revision(2), &[changed]);
             assert_eq!(delta.puts.len(), 1);
         }
         let change = start.elapsed() / u32::try_from(rounds).unwrap();
-        let memory = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
-        let rss = memory.lines().find(|line| line.starts_with("VmRSS")).unwrap_or("").to_owned();
+        let grown = resident_kib().saturating_sub(before);
+        engines.push(engine);
         println!(
-            "{routes} routes, shared host: {shared}: cold {cold:.2?} ({bytes} bytes), one change {change:.2?}; {rss}"
+            "{routes} routes, shared host: {shared}, a RouteOption each: {options}: \
+             cold {cold:.2?} ({bytes} bytes), one change {change:.2?}; {grown} KiB"
         );
     }
 }

@@ -1,5 +1,7 @@
 //! Parts of Envoy's messages that many of them have.
 
+pub(crate) mod ordered;
+
 use envoy_types::pb::envoy::config::core::v3::address::Address as AddressKind;
 use envoy_types::pb::envoy::config::core::v3::config_source::ConfigSourceSpecifier;
 use envoy_types::pb::envoy::config::core::v3::data_source::Specifier;
@@ -7,7 +9,7 @@ use envoy_types::pb::envoy::config::core::v3::socket_address::PortSpecifier;
 use envoy_types::pb::envoy::config::core::v3::{
     Address, AggregatedConfigSource, ApiVersion, ConfigSource, DataSource, SocketAddress,
 };
-use envoy_types::pb::google::protobuf::Duration;
+use envoy_types::pb::google::protobuf::{BoolValue, Duration, UInt32Value};
 use prost::Message;
 use proto::{Put, XdsKey};
 
@@ -48,4 +50,19 @@ pub(crate) fn duration(duration: std::time::Duration) -> Duration {
         seconds: i64::try_from(duration.as_secs()).unwrap_or(i64::MAX),
         nanos: i32::try_from(duration.subsec_nanos()).unwrap_or(0),
     }
+}
+
+/// A duration that may be unset.
+pub(crate) fn go_duration(value: Option<impl Into<std::time::Duration>>) -> Option<Duration> {
+    value.map(|value| duration(value.into()))
+}
+
+/// A truth value that may be unset.
+pub(crate) fn boolean(value: Option<bool>) -> Option<BoolValue> {
+    value.map(|value| BoolValue { value })
+}
+
+/// A number that may be unset.
+pub(crate) fn uint32(value: Option<impl Into<u32>>) -> Option<UInt32Value> {
+    value.map(|value| UInt32Value { value: value.into() })
 }

@@ -2,12 +2,13 @@
 //!
 //! Clusters, their endpoints and secrets go first. Listeners, then routes wait until every cluster
 //! that is new to the proxy is ACKed together with the endpoints that it needs. Removals of
-//! clusters come when no listener or route is owed any more. Filters go before the routes that need them. A type that
-//! is not concerned never waits.
+//! clusters come when no listener or route is owed any more. Filters go before the routes that need them, and leave
+//! after them. A type that is not concerned never waits.
 
 use proto::{ArcStr, ContentHash, XdsKey};
 
 use super::{
+    filters::keeping,
     push::{Item, Push},
     response::{Resource, Response},
     secret::joined,
@@ -30,6 +31,8 @@ struct At<'a> {
     proxy: ProxyId,
     nonce: u64,
     may_remove: bool,
+    /// True if no route is owed.
+    is_routed: bool,
     turns: &'a Turns,
 }
 
@@ -116,7 +119,8 @@ impl Session {
         effect: &mut Effect,
     ) -> bool {
         let (kind, nonce) = (response.kind, push.nonce);
-        let at = At { proxy: self.id, may_remove: self.may_remove(kind, scope), nonce, turns };
+        let is_routed = self.get(ResourceType::Route).is_idle();
+        let at = At { proxy: self.id, is_routed, may_remove: self.may_remove(kind, scope), nonce, turns };
         let (mut waits, mut is_full) = (false, false);
         for (name, mark) in std::mem::take(&mut self.of(kind).dirty) {
             let is_alone = self.get(kind).alone.contains(&name);
@@ -210,7 +214,8 @@ impl Session {
         let (name, version) = (resource.name.clone(), resource.version);
         let (since, unproven) = (self.get(kind).since(&name), scope.unproven(kind, &name));
         let (table, interim) = (None, false);
-        Item { name, version, seq, previous, endpoints, since, unproven, table, interim }
+        let filters = (kind == ResourceType::HttpFilters).then(|| resource.body.clone());
+        Item { name, version, seq, previous, endpoints, filters, since, unproven, table, interim }
     }
 
     /// Filters, listeners and routes wait for clusters that the proxy does not have; routes also for the others.
@@ -349,6 +354,7 @@ impl Subscriptions {
                 let version = interim.map_or(version, |table| table.version);
                 let has = self.sent.get(name).is_some_and(|sent| sent.version == Some(version));
                 if has && !mark.forced {
+                    self.note_filters(kind, name, scope);
                     return Step::Has;
                 }
                 if self.refuses(name, version) {
@@ -375,9 +381,31 @@ impl Subscriptions {
                     Some(key) => keys.private_key(&key).and_then(|pem| joined(&body, &pem)),
                 };
                 let Some(body) = body else { return self.keyless(name, keys) };
-                Step::Put(Resource { name: name.clone(), version, body }, seq)
+                self.put(Resource { name: name.clone(), version, body }, seq, mark, at)
             }
         }
+    }
+
+    /// A proxy that came back has filters that no push of this session brought.
+    fn note_filters(&mut self, kind: ResourceType, name: &ArcStr, scope: &mut Scope) {
+        if kind == ResourceType::HttpFilters {
+            self.filters.extend(scope.body(kind, name).map(|(body, _)| (name.clone(), body)));
+        }
+    }
+
+    /// While routes are owed, filters come and change, but none leaves.
+    fn put(&mut self, resource: Resource, seq: u64, mark: Mark, at: At<'_>) -> Step {
+        let name = &resource.name;
+        let old = self.filters.get(name).filter(|_| !at.is_routed && self.sent.contains_key(name));
+        let Some(body) = old.and_then(|old| keeping(old, &resource.body)) else {
+            return Step::Put(resource, seq);
+        };
+        self.held_back.insert(name.clone(), Mark { forced: false, ..mark });
+        let version = ContentHash::of(&body);
+        if old == Some(&body) && !mark.forced || self.refuses(name, version) {
+            return Step::Nothing;
+        }
+        Step::Put(Resource { version, body, ..resource }, seq)
     }
 
     /// A certificate whose private key is not known: the proxy keeps what it has of it. One that has nothing is told that

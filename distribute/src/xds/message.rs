@@ -30,6 +30,9 @@ const PASSING: [&str; 9] = [
     "No such device",
 ];
 
+/// How Envoy ends its refusal to change the options of a socket that is open. One that starts takes the same listener.
+const OPEN_SOCKET: &str = "or 'enable_reuse_port' is set to 'false' for the listener";
+
 /// What a message says, in one line, without the configuration that is beside it as a whole; only the beginning and
 /// the end if that is too long.
 pub(super) fn words(message: &str) -> String {
@@ -38,6 +41,9 @@ pub(super) fn words(message: &str) -> String {
 
 /// The same for people: the last cause, which is the one that they can do something about.
 pub(super) fn told(message: &str) -> String {
+    if message.trim_end().ends_with(OPEN_SOCKET) {
+        return "its port is open with other socket options or addresses; restart the proxy".to_owned();
+    }
     let last = |causes: &'_ str| causes.rsplit_once(CAUSED_BY).map_or(causes, |(_, last)| last).len();
     match causes(message) {
         Some(causes) => clipped(&causes[causes.len() - last(causes)..], REPORTED),
@@ -68,7 +74,8 @@ fn clipped(text: &str, limit: usize) -> String {
 pub(super) fn may_pass(kind: ResourceType, reason: &str) -> bool {
     // The others bind and open nothing, and their words are made of what tenants write.
     let opens = [ResourceType::Listener, ResourceType::ScopedListener, ResourceType::Cluster];
-    opens.contains(&kind) && PASSING.iter().any(|passing| reason.trim_end().ends_with(passing))
+    opens.contains(&kind)
+        && PASSING.iter().chain([&OPEN_SOCKET]).any(|passing| reason.trim_end().ends_with(passing))
 }
 
 /// The reason that is given for a resource: `Error adding/updating listener(s) NAME: reason\nNAME: reason`. Only

@@ -1,5 +1,6 @@
 //! The delta xDS protocol as a pure state machine: no tokio, no tonic, no clock.
 
+mod filters;
 mod flow;
 mod message;
 mod nack;

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use bytes::Bytes;
 use proto::{ArcStr, ContentHash, Revision, XdsKey};
 
 use super::{session::Mark, subscriptions::Sent};
@@ -31,6 +32,8 @@ pub(crate) struct Item {
     pub(crate) previous: Option<Sent>,
     /// For an EDS cluster, the endpoint set that it needs.
     pub(crate) endpoints: Option<ArcStr>,
+    /// The HTTP filters of a listener.
+    pub(crate) filters: Option<Bytes>,
     /// A route table to walk.
     pub(crate) table: Option<Arc<TableVersion>>,
     /// True if it is not what the scope serves, but leads there.

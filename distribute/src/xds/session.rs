@@ -305,6 +305,7 @@ impl Session {
             if let Some(table) = &item.table {
                 self.of(kind).has_table(&item.name, table, push.nonce);
             }
+            self.of(kind).filters.extend(item.filters.clone().map(|filters| (item.name.clone(), filters)));
             // Endpoints that went out before their cluster did are not those that it waits for.
             let clusters = &self.get(ResourceType::Cluster).sent;
             let is_later = clusters.get(&item.name).is_none_or(|cluster| cluster.nonce < push.nonce);

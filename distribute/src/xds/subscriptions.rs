@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use bytes::Bytes;
 use envoy_types::pb::envoy::service::discovery::v3::DeltaDiscoveryRequest;
 use proto::{ArcStr, ContentHash, Revision};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -57,10 +58,13 @@ pub(crate) struct Subscriptions {
     pub(crate) refusals: Refusals,
     /// Names to send in pushes of their own: one of them was refused, though others took all of them.
     pub(crate) alone: FxHashSet<ArcStr>,
-    /// Route tables that do not go out as they are now: the proxy keeps what it brought along.
+    /// What does not go out as it is now: the proxy keeps route tables that it brought along, and filters that its
+    /// routes may need.
     pub(crate) held_back: BTreeMap<ArcStr, Mark>,
     /// Route tables that the proxy accepted and still watches, also those that there are no more.
     pub(crate) tables: FxHashMap<ArcStr, Arc<TableVersion>>,
+    /// HTTP filters that the proxy accepted, by their listener.
+    pub(crate) filters: FxHashMap<ArcStr, Bytes>,
 }
 
 impl Subscriptions {
@@ -209,6 +213,7 @@ impl Subscriptions {
         }
         let name = ArcStr::from(name);
         self.names.remove(&name);
+        self.filters.remove(&name);
         self.tables.remove(&name);
         self.told_absent.remove(&name);
         if self.wildcard.is_some() {

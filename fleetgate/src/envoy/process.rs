@@ -76,6 +76,8 @@ impl Process {
             .arg(&spec.files.bootstrap)
             .arg("--disable-hot-restart")
             .args(["--concurrency", &spec.concurrency.to_string()])
+            // By default a line of an access log may take ten seconds to show.
+            .args(["--file-flush-interval-msec", "500"])
             .args(["--log-level", "warning"])
             // Connections that are to end are asked to with their next answer.
             .args(["--drain-strategy", "immediate"])

@@ -54,6 +54,7 @@ mod routing;
 mod rows;
 mod secrecy;
 mod sessions;
+mod socket_options;
 mod tcp_routes;
 mod timeouts;
 mod tls_routes;

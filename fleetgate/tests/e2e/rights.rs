@@ -61,6 +61,27 @@ spec:
   targetRefs: [{group: gateway.networking.k8s.io, kind: HTTPRoute, name: rights}]
   options: {timeout: 5s}
 ---
+apiVersion: gateway.solo.io/v1
+kind: VirtualHostOption
+metadata: {name: rights, namespace: default}
+spec:
+  targetRefs: [{group: gateway.networking.k8s.io, kind: Gateway, name: rights}]
+  options: {includeRequestAttemptCount: true}
+---
+apiVersion: gateway.solo.io/v1
+kind: ListenerOption
+metadata: {name: rights, namespace: default}
+spec:
+  targetRefs: [{group: gateway.networking.k8s.io, kind: Gateway, name: rights}]
+  options: {perConnectionBufferLimitBytes: 42000}
+---
+apiVersion: gateway.solo.io/v1
+kind: HttpListenerOption
+metadata: {name: rights, namespace: default}
+spec:
+  targetRefs: [{group: gateway.networking.k8s.io, kind: Gateway, name: rights}]
+  options: {healthCheck: {path: /healthz}}
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: GRPCRoute
 metadata: {name: rights, namespace: default}
@@ -130,6 +151,11 @@ fn use_the_rest(bed: &Bed) {
     for kind in ["grpcroute", "tlsroute", "tcproute"] {
         until(&format!(
             "kubectl get {kind} rights -o jsonpath='{{.status.parents[*].conditions}}' | grep -q Accepted"
+        ));
+    }
+    for kind in ["routeoption", "virtualhostoption", "listeneroption", "httplisteneroption"] {
+        until(&format!(
+            "kubectl get {kind} rights -o jsonpath='{{.status.statuses}}' | grep {NS} | grep -q Accepted"
         ));
     }
     until("kubectl get hpa,pdb gloo-proxy-rights");

@@ -203,7 +203,7 @@ fn attachments(
             serves_as: name.clone(),
             domain,
             written,
-            context: Context { scheme, port: listener.port },
+            context: Context::new(scheme, listener.port),
             passthrough: listener.passthrough,
         })
         .collect()

@@ -6,6 +6,7 @@ use proto::ResourceKey;
 
 use crate::cx::{Cx, Output};
 use crate::ir::{GatewayIr, ListenerIr, NodeKey, ParentIr, ParentListener, PortIr, Value};
+use crate::policies::listener_option::PortOptions;
 
 /// What routes need of it.
 pub(crate) fn parent(gateway: &ResourceKey, cx: &mut Cx<'_>) -> Output {
@@ -31,14 +32,24 @@ fn as_parent(listener: &ListenerIr) -> ParentListener {
 
 /// What Envoy's listener of a port needs of it.
 pub(crate) fn port(gateway: &ResourceKey, port: u16, cx: &mut Cx<'_>) -> Output {
-    view(gateway, cx, |ir| {
+    let mut output = view(gateway, cx, |ir| {
         let serving = ir.listeners.iter().filter(|l| l.port == port && l.serves_as.is_some());
         Some(Value::Port(Arc::new(PortIr {
             addresses: ir.bound.clone(),
             bound: ir.bound_port(port),
             listeners: serving.cloned().collect(),
         })))
-    })
+    });
+    if let Value::Port(ir) = &output.value {
+        options(gateway, ir, cx).contribute(gateway, port, &mut output);
+    }
+    output
+}
+
+/// The options of a port.
+pub(crate) fn options(gateway: &ResourceKey, port: &PortIr, cx: &mut Cx<'_>) -> PortOptions {
+    let listeners: Vec<ParentListener> = port.listeners.iter().map(as_parent).collect();
+    PortOptions::of(gateway, &listeners, cx)
 }
 
 /// What it shows to backends.

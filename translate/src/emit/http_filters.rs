@@ -1,7 +1,7 @@
 //! HTTP filters that routes of a port need, beside its listener: a listener that changes closes its connections, so
 //! they are a resource of their own, which changes alone (`docs/adr/0022-filters-beside-listeners.md`).
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use envoy_types::pb::envoy::config::core::v3::{ExtensionConfigSource, TypedExtensionConfig};
 use envoy_types::pb::envoy::extensions::filters::http::filter_chain::v3::{FilterChain, FilterChainConfig};
@@ -12,10 +12,12 @@ use prost::Name;
 use proto::{Put, ResourceKey, XdsKey, XdsKind};
 
 use super::{ads, put};
+use crate::attach::parent::Attempt;
 use crate::attach::rule::RuleIr;
 use crate::cx::{Cx, IndexEntry};
-use crate::features;
+use crate::features::{self, ListenerFeatures};
 use crate::ir::{Attachment, IndexKey, names};
+use crate::policies::listener_option;
 
 /// The one filter of a listener's chain that stands for them all.
 pub(super) fn discovered(port: u16) -> HttpFilter {
@@ -31,16 +33,16 @@ pub(super) fn discovered(port: u16) -> HttpFilter {
     }
 }
 
-/// What it stands for: the filters that some route of the port needs, in the order of all.
-pub(super) fn of_port(gateway: &ResourceKey, port: u16, cx: &mut Cx<'_>) -> Put {
-    let mut chain = features::chain();
-    chain.retain(|filter| cx.count(IndexKey::FilterAt(gateway.clone(), port, filter.name)) > 0);
+/// What it stands for: the filters that some route of the port needs, and those of its options, in the order of all.
+pub(super) fn of_port(gateway: &ResourceKey, port: u16, options: &ListenerFeatures, cx: &mut Cx<'_>) -> Put {
+    let needed = features::chain()
+        .filter(|filter| cx.count(IndexKey::FilterAt(gateway.clone(), port, filter.name)) > 0);
+    let mut chain: BTreeMap<_, _> =
+        needed.map(|filter| ((filter.stage, filter.name), (filter.config)())).collect();
+    chain.extend(options.iter().filter_map(|feature| feature.http_filter()));
     let filters: Vec<TypedExtensionConfig> = chain
         .into_iter()
-        .map(|filter| TypedExtensionConfig {
-            name: filter.name.to_owned(),
-            typed_config: Some((filter.config)()),
-        })
+        .map(|((_, name), config)| TypedExtensionConfig { name: name.to_owned(), typed_config: Some(config) })
         .collect();
     let chain = (!filters.is_empty()).then_some(FilterChain { filters });
     let name = names::listener(port);
@@ -71,4 +73,13 @@ pub(super) fn needed<'a>(
             })
         })
         .collect()
+}
+
+/// Tells a route with rate limits how they count where it is attached. Other routes read nothing.
+pub(super) fn tell_limits(rules: &[RuleIr], attempts: &mut [Attempt], cx: &mut Cx<'_>) {
+    if rules.iter().any(|rule| features::need_limits(&rule.features)) {
+        for one in attempts.iter_mut().flat_map(|attempt| &mut attempt.attachments) {
+            one.context.limits = listener_option::limits(&one.gateway, one.context.port, cx);
+        }
+    }
 }

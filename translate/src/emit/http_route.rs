@@ -29,7 +29,8 @@ pub(crate) fn compute(key: &ResourceKey, cx: &mut Cx<'_>) -> Output {
         hostnames: &route.spec.hostnames,
         default_gateways: route.spec.use_default_gateways.as_deref(),
     };
-    let placement = Placement::of(key, &wanted, cx);
+    let mut placement = Placement::of(key, &wanted, cx);
+    http_filters::tell_limits(&content.rules, &mut placement.attempts, cx);
     for attempt in &placement.attempts {
         contribute(&mut output, attempt, &content);
     }

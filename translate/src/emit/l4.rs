@@ -17,6 +17,7 @@ use proto::{ArcStr, ResourceKey};
 
 use super::route::NOWHERE;
 use crate::cx::Cx;
+use crate::features::ListenerFeatures;
 use crate::hostname;
 use crate::ir::{IndexKey, L4Backend, L4RouteIr, ListenerIr, NodeKey, Value};
 
@@ -32,6 +33,7 @@ pub(crate) fn chains(
     gateway: &ResourceKey,
     listener: &ListenerIr,
     socket: Option<&TransportSocket>,
+    options: &ListenerFeatures,
     cx: &mut Cx<'_>,
 ) -> Vec<FilterChain> {
     let Some(name) = &listener.serves_as else { return Vec::new() };
@@ -59,7 +61,7 @@ pub(crate) fn chains(
         FilterChain {
             name: format!("{name}/{domain}"),
             filter_chain_match: Some(server_name(&domain)),
-            filters: vec![tcp_proxy(name, backends.unwrap_or_default())],
+            filters: vec![tcp_proxy(name, backends.unwrap_or_default(), options)],
             transport_socket: socket.cloned(),
             ..FilterChain::default()
         }
@@ -74,7 +76,7 @@ pub(crate) fn server_name(domain: &ArcStr) -> FilterChainMatch {
 }
 
 /// Connections to a cluster that is not there are closed.
-fn tcp_proxy(listener: &ArcStr, backends: &[L4Backend]) -> Filter {
+fn tcp_proxy(listener: &ArcStr, backends: &[L4Backend], options: &ListenerFeatures) -> Filter {
     let cluster = |backend: &L4Backend| backend.cluster.as_deref().unwrap_or(NOWHERE).to_owned();
     let weighted = |backend: &L4Backend| ClusterWeight {
         name: cluster(backend),
@@ -88,11 +90,12 @@ fn tcp_proxy(listener: &ArcStr, backends: &[L4Backend]) -> Filter {
             clusters: several.iter().map(weighted).collect(),
         }),
     };
-    let proxy = TcpProxy {
+    let mut proxy = TcpProxy {
         stat_prefix: listener.replace('/', "_"),
         cluster_specifier: Some(clusters),
         ..TcpProxy::default()
     };
+    options.iter().for_each(|feature| feature.on_tcp_proxy(&mut proxy));
     Filter {
         name: "envoy.filters.network.tcp_proxy".to_owned(),
         config_type: Some(FilterConfig::TypedConfig(pack_any(proxy))),

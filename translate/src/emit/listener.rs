@@ -30,7 +30,9 @@ use super::client_validation::{Validation, validation};
 use super::{
     ads, clients, duration, http_filters, l4, listener_filters, put, scopes, secret, socket_address,
 };
+use crate::attach::views;
 use crate::cx::{Cx, Output};
+use crate::features::ListenerFeatures;
 use crate::ir::{ListenerIr, NodeKey, Scheme, Value, names};
 
 /// Bytes that Envoy buffers of one connection before it pushes back.
@@ -62,10 +64,11 @@ pub(crate) fn compute(gateway: &ResourceKey, port: u16, cx: &mut Cx<'_>) -> Outp
         per_connection_buffer_limit_bytes: Some(UInt32Value { value: BUFFER_LIMIT }),
         ..Listener::default()
     };
+    let options = &views::options(gateway, ir, cx).features;
     let opaque: Vec<FilterChain> = serving
         .iter()
         .filter(|listener| !listener.scheme.is_some_and(Scheme::is_http))
-        .flat_map(|listener| l4_chains(gateway, listener, cx))
+        .flat_map(|listener| l4_chains(gateway, listener, options, cx))
         .collect();
     let validations: Vec<Option<Validation>> = serving
         .iter()
@@ -73,24 +76,28 @@ pub(crate) fn compute(gateway: &ResourceKey, port: u16, cx: &mut Cx<'_>) -> Outp
         .collect();
     for tables in [Tables::Whole, Tables::Walked] {
         let mut filter_chains: Vec<FilterChain> = match is_tls {
-            false => http_chain(serving, tables).into_iter().collect(),
+            false => http_chain(serving, tables, options).into_iter().collect(),
             true => serving
                 .iter()
                 .zip(&validations)
                 .filter_map(|(listener, validation)| {
-                    https_chain(gateway, listener, validation.as_ref(), tables)
+                    https_chain(gateway, listener, validation.as_ref(), tables, options)
                 })
                 .collect(),
         };
+        for chain in &mut filter_chains {
+            options.iter().for_each(|feature| feature.on_http_chain(chain));
+        }
         filter_chains.extend(opaque.iter().cloned());
-        let message = Listener { filter_chains, ..message.clone() };
+        let mut message = Listener { filter_chains, ..message.clone() };
+        options.iter().for_each(|feature| feature.on_listener(&mut message));
         output
             .puts
             .push(put(XdsKey::new(gateway.clone(), tables.listener(), names::listener(port)), &message));
     }
     output.puts.extend(serving.iter().filter_map(|listener| listener_filters::unmatched(gateway, listener)));
     if serving.iter().any(|listener| listener.scheme.is_some_and(Scheme::is_http)) {
-        output.puts.push(http_filters::of_port(gateway, port, cx));
+        output.puts.push(http_filters::of_port(gateway, port, options, cx));
     }
     output
 }
@@ -113,12 +120,18 @@ impl Tables {
     }
 }
 
-fn http_chain(serving: &[ListenerIr], tables: Tables) -> Option<FilterChain> {
+fn http_chain(serving: &[ListenerIr], tables: Tables, options: &ListenerFeatures) -> Option<FilterChain> {
     let first = serving.first().filter(|first| first.scheme == Some(Scheme::Http))?;
     let table = first.serves_as.as_ref()?;
     Some(FilterChain {
         name: table.to_string(),
-        filters: vec![connection_manager(table, first.port, tables, listener_filters::of_shared(serving))],
+        filters: vec![connection_manager(
+            table,
+            first.port,
+            tables,
+            listener_filters::of_shared(serving),
+            options,
+        )],
         ..FilterChain::default()
     })
 }
@@ -128,6 +141,7 @@ fn https_chain(
     listener: &ListenerIr,
     validation: Option<&Validation>,
     tables: Tables,
+    options: &ListenerFeatures,
 ) -> Option<FilterChain> {
     let table = listener.serves_as.as_ref().filter(|_| listener.scheme == Some(Scheme::Https))?;
     // For all requests of the chain: their SNI has chosen the listener.
@@ -135,16 +149,21 @@ fn https_chain(
     Some(FilterChain {
         name: table.to_string(),
         filter_chain_match: Some(l4::server_name(&listener.hostname)),
-        filters: vec![connection_manager(table, listener.port, tables, own_filters)],
+        filters: vec![connection_manager(table, listener.port, tables, own_filters, options)],
         transport_socket: Some(downstream_tls(gateway, listener, validation, &["h2", "http/1.1"])),
         ..FilterChain::default()
     })
 }
 
-fn l4_chains(gateway: &ResourceKey, listener: &ListenerIr, cx: &mut Cx<'_>) -> Vec<FilterChain> {
+fn l4_chains(
+    gateway: &ResourceKey,
+    listener: &ListenerIr,
+    options: &ListenerFeatures,
+    cx: &mut Cx<'_>,
+) -> Vec<FilterChain> {
     let ends_tls = listener.scheme == Some(Scheme::Tls) && !listener.passthrough;
     let socket = ends_tls.then(|| downstream_tls(gateway, listener, None, &[]));
-    l4::chains(gateway, listener, socket.as_ref(), cx)
+    l4::chains(gateway, listener, socket.as_ref(), options, cx)
 }
 
 /// What ends the TLS of clients.
@@ -184,28 +203,16 @@ fn tls_inspector() -> ListenerFilter {
 }
 
 /// `before` are filters that run before a route is chosen.
-fn connection_manager(table: &ArcStr, port: u16, tables: Tables, before: Vec<HttpFilter>) -> Filter {
-    let router = HttpFilter {
-        name: "envoy.filters.http.router".to_owned(),
-        config_type: Some(ConfigType::TypedConfig(pack_any(Router::default()))),
-        ..HttpFilter::default()
-    };
-    let mut filters = before;
-    let chosen = filters.len();
-    filters.extend([http_filters::discovered(port), router]);
-    let (route_specifier, early_header_mutation_extensions) = match tables {
-        Tables::Whole => (whole_table(table), Vec::new()),
-        Tables::Walked => {
-            // Before all that look at the route: they must see the one where the walk ends.
-            filters.insert(chosen, scopes::walk_filter());
-            (scopes::route_specifier(), vec![scopes::root_header(table)])
-        }
-    };
-    let manager = HttpConnectionManager {
+fn connection_manager(
+    table: &ArcStr,
+    port: u16,
+    tables: Tables,
+    before: Vec<HttpFilter>,
+    options: &ListenerFeatures,
+) -> Filter {
+    let mut manager = HttpConnectionManager {
         stat_prefix: table.replace('/', "_"),
-        route_specifier: Some(route_specifier),
-        early_header_mutation_extensions,
-        http_filters: filters,
+        http_filters: before,
         use_remote_address: Some(BoolValue { value: true }),
         normalize_path: Some(BoolValue { value: true }),
         // `a.example.com.` is `a.example.com`, with its last dot.
@@ -220,6 +227,26 @@ fn connection_manager(table: &ArcStr, port: u16, tables: Tables, before: Vec<Htt
         }],
         ..HttpConnectionManager::default()
     };
+    let mut router = Router::default();
+    for feature in options {
+        feature.on_connection_manager(&mut manager);
+        feature.on_router(&mut router);
+    }
+    manager.route_specifier = Some(match tables {
+        Tables::Whole => whole_table(table),
+        Tables::Walked => {
+            // Before all that look at the route: they must see the one where the walk ends.
+            manager.http_filters.push(scopes::walk_filter());
+            manager.early_header_mutation_extensions.push(scopes::root_header(table));
+            scopes::route_specifier()
+        }
+    });
+    let router = HttpFilter {
+        name: "envoy.filters.http.router".to_owned(),
+        config_type: Some(ConfigType::TypedConfig(pack_any(router))),
+        ..HttpFilter::default()
+    };
+    manager.http_filters.extend([http_filters::discovered(port), router]);
     Filter {
         name: "envoy.filters.network.http_connection_manager".to_owned(),
         config_type: Some(FilterConfig::TypedConfig(pack_any(manager))),

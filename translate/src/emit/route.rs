@@ -21,11 +21,11 @@ use envoy_types::pb::envoy::r#type::matcher::v3::{RegexMatcher, StringMatcher};
 use envoy_types::pb::envoy::r#type::v3::FractionalPercent;
 use envoy_types::pb::envoy::r#type::v3::fractional_percent::DenominatorType;
 use envoy_types::pb::google::protobuf::UInt32Value;
-use prost::Message;
 use proto::{ArcStr, ClusterId, Kind, ResourceKey, RouteEntry};
 
 use super::{duration, loop_guard, query};
 use crate::attach::rule::{BackendUse, RuleIr};
+use crate::envoy::ordered;
 use crate::features::{EmitAt, FeatureIr};
 use crate::ir::{Context, names};
 use crate::model::{Match, NameMatch};
@@ -76,7 +76,7 @@ pub(crate) fn entries(name: &str, rules: &[RuleIr], context: Context) -> Vec<Rou
                 }
                 for route in written {
                     let route = Route { name: name.clone(), ..route };
-                    let body = Bytes::from(route.encode_to_vec());
+                    let body = Bytes::from(ordered::route(route));
                     entries.push(RouteEntry { order: *order, path: path.clone(), body });
                 }
             }

@@ -2,10 +2,11 @@
 
 mod origin;
 mod preflight;
+mod union;
 
-use envoy_types::pb::envoy::config::core::v3::RuntimeFractionalPercent;
 use envoy_types::pb::envoy::config::core::v3::header_value_option::HeaderAppendAction;
-use envoy_types::pb::envoy::config::route::v3::Route;
+use envoy_types::pb::envoy::config::core::v3::{HeaderValueOption, RuntimeFractionalPercent};
+use envoy_types::pb::envoy::config::route::v3::{Route, VirtualHost};
 use envoy_types::pb::envoy::extensions::filters::http::cors::v3::{Cors as CorsFilter, CorsPolicy as Policy};
 use envoy_types::pb::envoy::r#type::v3::FractionalPercent;
 use envoy_types::pb::google::protobuf::BoolValue;
@@ -13,8 +14,13 @@ use envoy_types::util::pack_any;
 use proto::ArcStr;
 
 use self::origin::Origin;
+pub(crate) use self::union::ExposedHeaders;
+use super::values::check_line;
 use super::{At, ChainFilter, EmitAt, Feature, FilterType, Stage, headers, is_token};
-use crate::model::{Cors, CorsOptions, Match, Options};
+use crate::ir::Limits;
+use crate::model::options::shared::CorsOptions;
+use crate::model::options::virtual_host::VirtualHostOptions;
+use crate::model::{Cors, Match, Options};
 use crate::resolve::{RuleCx, check_regex};
 
 const NAME: &str = "envoy.filters.http.cors";
@@ -73,29 +79,48 @@ impl Feature for CorsPolicy {
     }
 
     fn of_options(cx: &mut RuleCx<'_, '_>, field: &str, options: &Options) -> Option<Ir> {
-        let cors = options.cors.as_ref()?;
+        let cors = options.cors.as_deref()?;
         let field = format!("{field}.cors");
         let CorsOptions { allow_origin, allow_origin_regex, .. } = cors;
-        if allow_origin.is_empty() && allow_origin_regex.is_empty() {
+        if allow_origin.is_empty() && allow_origin_regex.is_empty() && !cors.disable_for_route {
             cx.refuse(&field, "allows no origin", "set allowOrigin or allowOriginRegex");
         }
         for (index, regex) in allow_origin_regex.iter().enumerate() {
             check_regex(cx, format!("{field}.allowOriginRegex[{index}]"), regex);
         }
-        check_lists(cx, &field, [&cors.allow_methods, &cors.allow_headers, &cors.expose_headers]);
-        let exactly = allow_origin.iter().cloned().map(|origin| match origin.as_str() {
+        let [methods, headers, exposed] =
+            [&cors.allow_methods, &cors.allow_headers, &cors.expose_headers].map(|list| names(list));
+        check_lists(cx, &field, [&methods, &headers, &exposed]);
+        check_line(cx, format!("{field}.maxAge"), cors.max_age.as_deref().unwrap_or_default());
+        let exactly = allow_origin.iter().map(ArcStr::from).map(|origin| match origin.as_str() {
             "*" => Origin::Like(proto::literal!(".*")),
             _ => Origin::Exactly(origin),
         });
         Some(Ir {
             off: cors.disable_for_route,
-            origins: exactly.chain(allow_origin_regex.iter().cloned().map(Origin::Like)).collect(),
-            methods: cors.allow_methods.clone(),
-            headers: cors.allow_headers.clone(),
-            exposed: cors.expose_headers.clone(),
-            max_age: cors.max_age.clone(),
+            origins: exactly.chain(allow_origin_regex.iter().map(ArcStr::from).map(Origin::Like)).collect(),
+            methods,
+            headers,
+            exposed,
+            max_age: cors.max_age.as_ref().map(ArcStr::from),
             credentials: cors.allow_credentials,
         })
+    }
+
+    fn of_virtual_host(cx: &mut RuleCx<'_, '_>, field: &str, options: &VirtualHostOptions) -> Option<Ir> {
+        let mut ir = Self::of_options(cx, field, &options.shared())?;
+        if ir.off {
+            cx.refuse(format!("{field}.cors.disableForRoute"), "is for routes only", "remove it");
+        }
+        if options.unites_exposed_headers() {
+            ir.exposed.clear();
+        }
+        Some(ir)
+    }
+
+    fn on_virtual_host(ir: &Ir, host: &mut VirtualHost, _: Limits) {
+        host.typed_per_filter_config.insert(NAME.to_owned(), pack_any(ir.policy(true)));
+        host.response_headers_to_add.push(vary());
     }
 
     fn also_matched(ir: &Ir, matched: &Match) -> Vec<Match> {
@@ -108,14 +133,20 @@ impl Feature for CorsPolicy {
         let policy = if ir.off { off() } else { ir.policy(!echoes_nothing) };
         route.typed_per_filter_config.insert(NAME.to_owned(), pack_any(policy));
         if !ir.off {
-            // The answer has the request's own origin, or none: caches must not take one for the other.
-            route.response_headers_to_add.push(headers::option(
-                "vary",
-                "Origin",
-                HeaderAppendAction::AppendIfExistsOrAdd,
-            ));
+            route.response_headers_to_add.push(vary());
         }
     }
+}
+
+/// The names in a list of an option. k8sgateway joins its items with commas, so each may be a list itself.
+fn names(list: &[String]) -> Vec<ArcStr> {
+    let all = list.iter().flat_map(|item| item.split(',')).map(str::trim);
+    all.filter(|name| !name.is_empty()).map(ArcStr::from).collect()
+}
+
+/// The answer has the request's own origin, or none: caches must not take one for the other.
+fn vary() -> HeaderValueOption {
+    headers::option("vary", "Origin", HeaderAppendAction::AppendIfExistsOrAdd)
 }
 
 impl Ir {
@@ -135,7 +166,8 @@ impl Ir {
             allow_headers: if with_headers { join(&self.headers) } else { String::new() },
             expose_headers: join(&exposed),
             max_age: self.max_age.as_deref().unwrap_or_default().to_owned(),
-            allow_credentials: self.credentials.map(|value| BoolValue { value }),
+            // Always said: Envoy would take it from the virtual host, whose origins are others.
+            allow_credentials: Some(BoolValue { value: self.credentials == Some(true) }),
             // A preflight must never reach the backend.
             forward_not_matching_preflights: Some(BoolValue { value: false }),
             ..Policy::default()

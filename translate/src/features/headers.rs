@@ -5,7 +5,9 @@ use envoy_types::pb::envoy::config::core::v3::{HeaderValue, HeaderValueOption};
 use proto::ArcStr;
 
 use super::header_names::{Message, Refusal, Writing, refusal, value_refusal};
-use crate::model::{HeaderFilter, HeaderToAdd};
+use super::values::check_format;
+use crate::model::HeaderFilter;
+use crate::model::options::shared::HeaderToAdd;
 use crate::resolve::RuleCx;
 
 /// Headers to write and to remove.
@@ -80,15 +82,18 @@ pub(super) fn of_filter(
 pub(super) fn of_options(
     cx: &mut RuleCx<'_, '_>,
     (add_field, add): (String, &[HeaderToAdd]),
-    (remove_field, remove): (String, &[ArcStr]),
+    (remove_field, remove): (String, &[String]),
     message: Message,
 ) -> Option<Headers> {
     let mut headers = Headers::default();
     for (index, HeaderToAdd { header, append }) in add.iter().enumerate() {
+        // What it has instead is told as a field that is not read.
+        let Some(header) = header else { continue };
         let field = format!("{add_field}[{index}].header");
         let appends = append.unwrap_or(true);
         let writing = if appends { Writing::Add } else { Writing::Set };
-        let (name, value) = (header.key.clone(), header.value.clone());
+        let (name, value) = (ArcStr::from(&header.key), ArcStr::from(&header.value));
+        check_format(cx, format!("{field}.value"), &value);
         let good_name = good(cx, format!("{field}.key"), refusal(&name, writing, message));
         if good_name && good(cx, format!("{field}.value"), value_refusal(&value)) {
             headers.writes.push(Write { name, value, appends });
@@ -99,10 +104,10 @@ pub(super) fn of_options(
 }
 
 impl Headers {
-    fn remove(&mut self, cx: &mut RuleCx<'_, '_>, field: &str, names: &[ArcStr], message: Message) {
-        for (index, name) in names.iter().enumerate() {
+    fn remove(&mut self, cx: &mut RuleCx<'_, '_>, field: &str, names: &[impl AsRef<str>], message: Message) {
+        for (index, name) in names.iter().map(AsRef::as_ref).enumerate() {
             if good(cx, format!("{field}[{index}]"), refusal(name, Writing::Remove, message)) {
-                self.removes.push(name.clone());
+                self.removes.push(name.into());
             }
         }
     }

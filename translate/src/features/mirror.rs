@@ -7,10 +7,10 @@ use envoy_types::pb::envoy::config::route::v3::route::Action;
 use envoy_types::pb::envoy::config::route::v3::route_action::RequestMirrorPolicy;
 use envoy_types::pb::envoy::r#type::v3::FractionalPercent;
 use envoy_types::pb::envoy::r#type::v3::fractional_percent::DenominatorType;
-use proto::{ArcStr, Kind};
+use proto::ArcStr;
 
 use super::{At, EmitAt, Feature, FilterType};
-use crate::model::{Fraction, Mirror, Options, Reference};
+use crate::model::{Fraction, Mirror, Options};
 use crate::resolve::RuleCx;
 
 const FILTER: FilterType =
@@ -50,14 +50,7 @@ impl Feature for RequestMirror {
     fn of_options(cx: &mut RuleCx<'_, '_>, field: &str, options: &Options) -> Option<Vec<Copies>> {
         let shadowing = options.shadowing.as_ref()?;
         let field = format!("{field}.shadowing");
-        let share = u32::try_from(shadowing.millionths).ok().filter(|share| *share <= ALL);
-        if share.is_none() {
-            cx.refuse(format!("{field}.percentage"), "is no share of the requests", "use 0 to 100");
-        }
-        let upstream = Reference {
-            namespace: shadowing.upstream.namespace.clone(),
-            ..Reference::of(&Kind::UPSTREAM, &shadowing.upstream.name)
-        };
+        let (share, upstream) = (Some(shadowing.percentage.millionths), shadowing.upstream.reference());
         let cluster = cx.cluster_of(&upstream, &format!("{field}.upstream"))?;
         Some(vec![Copies { cluster, share, marked: true }])
     }

@@ -4,32 +4,43 @@
 //! filter of the Gateway API, or fields), from an options block, or both, reports what is wrong, and says what comes
 //! of two levels that both have it. The `on_*` hooks write Envoy's messages; they are pure. To add one: write its
 //! file, declare it here, put it into the `features!` list, add golden cases. One that writes headers asks
-//! `header_names` whether it may.
+//! `header_names` whether it may. What a whole port does is in `listener/`.
 
+mod buffer;
 mod chain;
 mod cors;
+mod csrf;
+mod faults;
 mod filters;
+mod hashing;
 pub(crate) mod header_names;
 mod headers;
+mod listener;
 mod mirror;
+mod rate_limit;
 mod redirect;
 mod request_headers;
 mod response_headers;
 mod retry;
 mod session_persistence;
+mod telemetry;
 #[cfg(test)]
 mod tests;
 mod timeouts;
+mod upgrades;
 mod url_rewrite;
+mod values;
 
 use envoy_types::pb::envoy::config::route::v3::weighted_cluster::ClusterWeight;
 use envoy_types::pb::envoy::config::route::v3::{Route, VirtualHost};
 
-pub(crate) use chain::{ChainFilter, Stage};
+pub(crate) use chain::{ChainFilter, Configured, Stage};
 pub(crate) use filters::{FilterType, check as check_filters};
 pub(crate) use header_names::is_token;
+pub(crate) use listener::{ListenerFeature, ListenerFeatures, of_http_listener, of_listener};
 
-use crate::ir::Context;
+use crate::ir::{Context, Limits};
+use crate::model::options::virtual_host::VirtualHostOptions;
 use crate::model::{Filter, Match, Options, Rule};
 use crate::resolve::RuleCx;
 
@@ -86,11 +97,22 @@ pub(crate) trait Feature {
     const COUNTS_BEFORE_OPTIONS: bool = false;
 
     /// Reads a rule or one of its backends. Faults go to `cx`, and then the rule is not served.
-    fn of_rule(cx: &mut RuleCx<'_, '_>, at: &At<'_>) -> Option<Self::Ir>;
+    fn of_rule(_cx: &mut RuleCx<'_, '_>, _at: &At<'_>) -> Option<Self::Ir> {
+        None
+    }
 
     /// Reads an options block at a field. Faults go to `cx`, and then the feature is left out.
     fn of_options(_cx: &mut RuleCx<'_, '_>, _field: &str, _options: &Options) -> Option<Self::Ir> {
         None
+    }
+
+    /// Reads the options of virtual hosts, in the same way: by default those that routes have too.
+    fn of_virtual_host(
+        cx: &mut RuleCx<'_, '_>,
+        field: &str,
+        options: &VirtualHostOptions,
+    ) -> Option<Self::Ir> {
+        Self::of_options(cx, field, &options.shared())
     }
 
     /// Takes from a more general level what the more specific one does not say: nothing, if it counts whole.
@@ -107,10 +129,10 @@ pub(crate) trait Feature {
     }
 
     /// Writes a virtual host: what holds for its routes unless they say otherwise.
-    fn on_virtual_host(_ir: &Self::Ir, _host: &mut VirtualHost) {}
+    fn on_virtual_host(_ir: &Self::Ir, _host: &mut VirtualHost, _limits: Limits) {}
 
     /// Writes a route.
-    fn on_route(ir: &Self::Ir, route: &mut Route, at: &EmitAt<'_>);
+    fn on_route(_ir: &Self::Ir, _route: &mut Route, _at: &EmitAt<'_>) {}
 
     /// Writes one backend of several. False if Envoy can do that only on a route: the backend then gets a
     /// route of its own.
@@ -184,9 +206,9 @@ macro_rules! features {
             }
 
             /// Writes a virtual host.
-            pub(crate) fn on_virtual_host(&self, host: &mut VirtualHost) {
+            pub(crate) fn on_virtual_host(&self, host: &mut VirtualHost, limits: Limits) {
                 match self {
-                    $(FeatureIr::$feature(ir) => <$module::$feature as Feature>::on_virtual_host(ir, host),)*
+                    $(FeatureIr::$feature(ir) => <$module::$feature as Feature>::on_virtual_host(ir, host, limits),)*
                 }
             }
 
@@ -218,16 +240,35 @@ macro_rules! features {
         /// block: faults are that object's, references start there. What has a fault is left out.
         pub(crate) fn of_options(cx: &mut RuleCx<'_, '_>, field: &str, options: &Options) -> Vec<FeatureIr> {
             let mut features = Vec::new();
-            $({
-                let refusals = cx.refusals();
-                let ir = <$module::$feature as Feature>::of_options(cx, field, options);
-                if cx.refusals() == refusals {
-                    features.extend(ir.map(|ir| FeatureIr::$feature(Box::new(ir))));
-                }
-            })*
+            $(features.extend(
+                faultless(cx, |cx| <$module::$feature as Feature>::of_options(cx, field, options))
+                    .map(FeatureIr::$feature),
+            );)*
+            features
+        }
+
+        /// The same of the options of virtual hosts.
+        pub(crate) fn of_virtual_host(
+            cx: &mut RuleCx<'_, '_>,
+            field: &str,
+            options: &VirtualHostOptions,
+        ) -> Vec<FeatureIr> {
+            let mut features = Vec::new();
+            $(features.extend(
+                faultless(cx, |cx| <$module::$feature as Feature>::of_virtual_host(cx, field, options))
+                    .map(FeatureIr::$feature),
+            );)*
             features
         }
     };
+}
+
+fn faultless<T>(
+    cx: &mut RuleCx<'_, '_>,
+    read: impl FnOnce(&mut RuleCx<'_, '_>) -> Option<T>,
+) -> Option<Box<T>> {
+    let refusals = cx.refusals();
+    read(cx).filter(|_| cx.refusals() == refusals).map(Box::new)
 }
 
 // A redirect replaces the route's action, so it comes first; the others write what it left.
@@ -241,6 +282,17 @@ features! {
     session_persistence::SessionPersistence,
     timeouts::RouteTimeouts,
     url_rewrite::UrlRewriting,
+    buffer::Buffering,
+    cors::ExposedHeaders,
+    csrf::CsrfPolicy,
+    faults::FaultInjection,
+    hashing::Hashing,
+    rate_limit::LocalRateLimit,
+    telemetry::AttemptCounts,
+    telemetry::RouteMetadata,
+    telemetry::Spans,
+    telemetry::VirtualClusters,
+    upgrades::WebSockets,
 }
 
 /// The features of two levels as one list. Where both have one, the specific level counts, and takes from the general
@@ -263,11 +315,14 @@ pub(crate) fn with_options(of_rule: Vec<FeatureIr>, options: Vec<FeatureIr>) -> 
     merged(merged(first, options), last)
 }
 
-/// All filters of Envoy's that features may need, in the order of the chain.
-pub(crate) fn chain() -> Vec<ChainFilter> {
-    let mut filters: Vec<ChainFilter> = IN_CHAIN.iter().copied().flatten().collect();
-    filters.sort_by_key(|filter| (filter.stage, filter.name));
-    filters
+/// All filters of Envoy's that features may need.
+pub(crate) fn chain() -> impl Iterator<Item = &'static ChainFilter> {
+    IN_CHAIN.iter().flatten()
+}
+
+/// True if some of them are written by [`Limits`].
+pub(crate) fn need_limits(features: &[FeatureIr]) -> bool {
+    features.iter().any(|feature| feature.place() == Place::LocalRateLimit)
 }
 
 /// What holds for routes without a retry policy of their own: a request that no backend has seen anything of is tried

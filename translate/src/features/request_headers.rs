@@ -9,6 +9,7 @@ use proto::ArcStr;
 use super::header_names::{Message, host_refusal};
 use super::headers::{self, Headers};
 use super::{At, EmitAt, Feature, FilterType};
+use crate::ir::Limits;
 use crate::model::Options;
 use crate::resolve::RuleCx;
 
@@ -57,7 +58,7 @@ impl Feature for RequestHeaders {
         Some(Ir { headers, host: None })
     }
 
-    fn on_virtual_host(ir: &Ir, host: &mut VirtualHost) {
+    fn on_virtual_host(ir: &Ir, host: &mut VirtualHost, _: Limits) {
         ir.headers.write(&mut host.request_headers_to_add, &mut host.request_headers_to_remove);
     }
 

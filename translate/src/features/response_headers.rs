@@ -6,6 +6,7 @@ use envoy_types::pb::envoy::config::route::v3::{Route, VirtualHost};
 use super::header_names::Message;
 use super::headers::{self, Headers};
 use super::{At, EmitAt, Feature, FilterType};
+use crate::ir::Limits;
 use crate::model::Options;
 use crate::resolve::RuleCx;
 
@@ -39,7 +40,7 @@ impl Feature for ResponseHeaders {
         headers::of_options(cx, add, remove, Message::Response).map(Ir)
     }
 
-    fn on_virtual_host(Ir(headers): &Ir, host: &mut VirtualHost) {
+    fn on_virtual_host(Ir(headers): &Ir, host: &mut VirtualHost, _: Limits) {
         headers.write(&mut host.response_headers_to_add, &mut host.response_headers_to_remove);
     }
 

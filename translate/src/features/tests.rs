@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use super::{At, EmitAt, FeatureIr, merged, of_options, of_rule, with_options};
 use crate::cx::GatewayApi;
 use crate::env::Env;
-use crate::ir::{Context, Scheme};
+use crate::ir::{Context, Limits, Scheme};
 use crate::model::{Match, Rule};
 use crate::resolve::RuleCx;
 
@@ -39,7 +39,7 @@ fn rule(filters: Value) -> Vec<FeatureIr> {
 
 fn written(features: &[FeatureIr]) -> (Route, RouteAction) {
     let mut route = Route { action: Some(Action::Route(RouteAction::default())), ..Route::default() };
-    let context = Context { scheme: Scheme::Http, port: 80 };
+    let context = Context::new(Scheme::Http, 80);
     for feature in features {
         feature.on_route(&mut route, &EmitAt { matched: &Match::default(), context });
     }
@@ -114,7 +114,7 @@ fn what_has_a_fault_is_left_out_and_the_rest_stays() {
         "cors": {"allowMethods": ["GET"]},
         "headerManipulation": {"requestHeadersToAdd": [{"header": {"key": "host", "value": "a"}, "append": false}]},
         "regexRewrite": {"pattern": {"regex": "("}},
-        "shadowing": {"upstream": {"name": "u"}, "percentage": 100.5}
+        "shadowing": {"upstream": {"name": "u"}, "percentage": 100}
     }));
     let (features, faults) = with_cx(|cx| of_options(cx, "spec.options", &block.unwrap()));
     assert!(matches!(features[..], [FeatureIr::RouteTimeouts(_)]), "{features:?}");
@@ -123,7 +123,6 @@ fn what_has_a_fault_is_left_out_and_the_rest_stays() {
         [
             "spec.options.cors",
             "spec.options.headerManipulation",
-            "spec.options.shadowing.percentage",
             "spec.options.shadowing.upstream",
             "spec.options.retries.retryBackOff.maxInterval",
             "spec.options.regexRewrite.pattern.regex",
@@ -137,7 +136,7 @@ fn headers_and_retries_hold_for_a_virtual_host() {
     for feature in options(json!({"retries": {"retryOn": "5xx"},
         "headerManipulation": {"responseHeadersToAdd": [{"header": {"key": "x-a", "value": "b"}}]}}))
     {
-        feature.on_virtual_host(&mut host);
+        feature.on_virtual_host(&mut host, Limits::default());
     }
     assert_eq!(
         (host.retry_policy.unwrap().retry_on.as_str(), host.response_headers_to_add.len()),

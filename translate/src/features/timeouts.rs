@@ -1,13 +1,15 @@
-//! Timeouts: of a rule (GEP-1742), and `timeout`.
+//! Timeouts: of a rule (GEP-1742), and `timeout`, `idleTimeout`, `maxStreamDuration`.
 
 use std::time::Duration;
 
 use envoy_types::pb::envoy::config::route::v3::route::Action;
+use envoy_types::pb::envoy::config::route::v3::route_action::MaxStreamDuration;
 use envoy_types::pb::envoy::config::route::v3::{HedgePolicy, RetryPolicy, Route};
 
 use super::{At, EmitAt, Feature};
-use crate::envoy::duration;
+use crate::envoy::{duration, go_duration};
 use crate::model::Options;
+use crate::model::options::route::StreamDuration;
 use crate::resolve::RuleCx;
 
 /// Envoy's base of the pauses between tries.
@@ -16,12 +18,15 @@ const ENVOYS_BACK_OFF: Duration = Duration::from_millis(25);
 pub(crate) struct RouteTimeouts;
 
 /// Zero is no limit.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Ir {
     /// Of the whole request.
     request: Option<Duration>,
     /// Of one try.
     backend: Option<Duration>,
+    /// Of silence; `None` leaves it to the listener.
+    idle: Option<Duration>,
+    stream: Option<Box<StreamDuration>>,
 }
 
 impl Feature for RouteTimeouts {
@@ -38,16 +43,22 @@ impl Feature for RouteTimeouts {
             let problem = "is longer than timeouts.request";
             cx.refuse(format!("{}.timeouts.backendRequest", at.field), problem, "make it at most as long");
         }
-        (request.is_some() || backend.is_some()).then_some(Ir { request, backend })
+        // What the rule says holds, and no limit on silence beside it.
+        let ir = Ir { request, backend, idle: Some(Duration::ZERO), stream: None };
+        (request.is_some() || backend.is_some()).then_some(ir)
     }
 
     fn of_options(_: &mut RuleCx<'_, '_>, _: &str, options: &Options) -> Option<Ir> {
-        options.timeout.map(|timeout| Ir { request: Some(timeout.0), backend: None })
+        let (request, idle) = (options.timeout.map(Into::into), options.idle_timeout.map(Into::into));
+        let ir = Ir { request, backend: None, idle, stream: options.max_stream_duration.clone() };
+        (ir != Ir::default()).then_some(ir)
     }
 
     fn merge(specific: &mut Ir, general: &Ir) {
         specific.request = specific.request.or(general.request);
         specific.backend = specific.backend.or(general.backend);
+        specific.idle = specific.idle.or(general.idle);
+        specific.stream = specific.stream.take().or_else(|| general.stream.clone());
     }
 
     /// Runs after retries: with them a backend's timeout is one of each try, without it bounds the whole.
@@ -55,8 +66,12 @@ impl Feature for RouteTimeouts {
         let Some(Action::Route(action)) = &mut route.action else { return };
         let limit = |timeout: Option<Duration>| timeout.filter(|timeout| !timeout.is_zero());
         let (request, backend) = (limit(ir.request), limit(ir.backend));
-        // What the rule says holds, and no limit on silence beside it.
-        action.idle_timeout = Some(duration(Duration::ZERO));
+        action.idle_timeout = ir.idle.map(duration);
+        action.max_stream_duration = ir.stream.as_ref().map(|stream| MaxStreamDuration {
+            max_stream_duration: go_duration(stream.max_stream_duration),
+            grpc_timeout_header_max: go_duration(stream.grpc_timeout_header_max),
+            grpc_timeout_header_offset: go_duration(stream.grpc_timeout_header_offset),
+        });
         let retry = action.retry_policy.as_mut().filter(|retry| retries(retry) > 0);
         let tries = match (retry, backend) {
             (Some(retry), Some(backend)) => {

@@ -5,9 +5,14 @@ use envoy_types::pb::envoy::config::route::v3::Route;
 use envoy_types::pb::envoy::config::route::v3::route::Action;
 use envoy_types::pb::envoy::config::route::v3::route_action::HostRewriteSpecifier;
 use envoy_types::pb::envoy::r#type::matcher::v3::{RegexMatchAndSubstitute, RegexMatcher};
+use envoy_types::pb::google::protobuf::BoolValue;
 use proto::ArcStr;
 
+use super::header_names::host_refusal;
+use super::headers::good;
+use super::values::{at_most_one_of, check_header, check_line};
 use super::{At, EmitAt, Feature, FilterType};
+use crate::model::options::route::{HOST_REWRITES, RegexRewrite};
 use crate::model::{Match, Options, PathModifier};
 use crate::resolve::{RuleCx, check_regex, path};
 
@@ -18,14 +23,24 @@ pub(crate) struct UrlRewriting;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Ir {
-    host: Option<ArcStr>,
+    host: Option<NewHost>,
     path: Option<NewPath>,
+    /// True if the host that came goes into `x-forwarded-host`.
+    tells_host: Option<bool>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum NewHost {
+    Named(ArcStr),
+    OfBackend(bool),
+    OfPath(Box<RegexRewrite>),
+    OfHeader(String),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum NewPath {
     Modified(PathModifier),
-    Substituted { pattern: ArcStr, substitution: ArcStr },
+    Substituted(Box<RegexRewrite>),
 }
 
 impl Feature for UrlRewriting {
@@ -42,42 +57,52 @@ impl Feature for UrlRewriting {
         }
         check_host(cx, format!("{field}.hostname"), rewrite.hostname.as_ref());
         let path = rewrite.path.clone().map(NewPath::Modified);
-        Some(Ir { host: rewrite.hostname.clone(), path })
+        Some(Ir { host: rewrite.hostname.clone().map(NewHost::Named), path, tells_host: None })
     }
 
     fn of_options(cx: &mut RuleCx<'_, '_>, field: &str, options: &Options) -> Option<Ir> {
-        check_host(cx, format!("{field}.hostRewrite"), options.host_rewrite.as_ref());
-        let prefix = options.prefix_rewrite.clone().map(|prefix| {
+        let host = new_host(cx, field, options);
+        let prefix = options.prefix_rewrite.as_ref().map(ArcStr::from).map(|prefix| {
             check_plain(cx, format!("{field}.prefixRewrite"), &prefix);
             NewPath::Modified(PathModifier::ReplacePrefixMatch { replace_prefix_match: prefix })
         });
         let regex = options.regex_rewrite.as_ref().map(|rewrite| {
-            check_regex(cx, format!("{field}.regexRewrite.pattern.regex"), &rewrite.pattern.regex);
-            let (pattern, substitution) = (rewrite.pattern.regex.clone(), rewrite.substitution.clone());
-            NewPath::Substituted { pattern, substitution }
+            check_rewrite(cx, &format!("{field}.regexRewrite"), rewrite);
+            NewPath::Substituted(rewrite.clone())
         });
         if prefix.is_some() && regex.is_some() {
             cx.refuse(format!("{field}.regexRewrite"), "stands beside prefixRewrite", "remove one of them");
         }
-        let ir = Ir { host: options.host_rewrite.clone(), path: prefix.or(regex) };
-        (ir.host.is_some() || ir.path.is_some()).then_some(ir)
+        let ir = Ir { host, path: prefix.or(regex), tells_host: options.append_x_forwarded_host };
+        (ir.host.is_some() || ir.path.is_some() || ir.tells_host.is_some()).then_some(ir)
     }
 
     fn merge(specific: &mut Ir, general: &Ir) {
         specific.host = specific.host.take().or_else(|| general.host.clone());
         specific.path = specific.path.take().or_else(|| general.path.clone());
+        specific.tells_host = specific.tells_host.or(general.tells_host);
     }
 
     fn on_route(ir: &Ir, route: &mut Route, at: &EmitAt<'_>) {
         let Some(Action::Route(action)) = &mut route.action else { return };
         if let Some(host) = &ir.host {
-            action.host_rewrite_specifier = Some(HostRewriteSpecifier::HostRewriteLiteral(host.to_string()));
+            action.host_rewrite_specifier = Some(match host {
+                NewHost::Named(host) => HostRewriteSpecifier::HostRewriteLiteral(host.to_string()),
+                NewHost::OfBackend(value) => {
+                    HostRewriteSpecifier::AutoHostRewrite(BoolValue { value: *value })
+                }
+                NewHost::OfPath(by) => {
+                    HostRewriteSpecifier::HostRewritePathRegex(regex(&by.pattern.regex, &by.substitution))
+                }
+                NewHost::OfHeader(name) => HostRewriteSpecifier::HostRewriteHeader(name.clone()),
+            });
         }
+        action.append_x_forwarded_host |= ir.tells_host == Some(true);
         let rewrite = match &ir.path {
             None => None,
             Some(NewPath::Modified(path)) => rewrite_of(path, at.matched),
-            Some(NewPath::Substituted { pattern, substitution }) => {
-                Some(PathRewrite::Regex(regex(pattern, substitution)))
+            Some(NewPath::Substituted(by)) => {
+                Some(PathRewrite::Regex(regex(&by.pattern.regex, &by.substitution)))
             }
         };
         match rewrite {
@@ -87,6 +112,26 @@ impl Feature for UrlRewriting {
             Some(PathRewrite::Full(path)) => action.regex_rewrite = Some(regex("^/.*$", &path)),
         }
     }
+}
+
+fn new_host(cx: &mut RuleCx<'_, '_>, field: &str, options: &Options) -> Option<NewHost> {
+    let hosts = [
+        options.host_rewrite.as_ref().map(|host| NewHost::Named(host.into())),
+        options.auto_host_rewrite.map(NewHost::OfBackend),
+        options.host_rewrite_path_regex.clone().map(NewHost::OfPath),
+        options.host_rewrite_header.clone().map(NewHost::OfHeader),
+    ];
+    at_most_one_of(cx, field, HOST_REWRITES, hosts).inspect(|host| match host {
+        NewHost::Named(host) => _ = good(cx, format!("{field}.hostRewrite"), host_refusal(host)),
+        NewHost::OfBackend(_) => {}
+        NewHost::OfPath(by) => check_rewrite(cx, &format!("{field}.hostRewritePathRegex"), by),
+        NewHost::OfHeader(name) => check_header(cx, format!("{field}.hostRewriteHeader"), name),
+    })
+}
+
+fn check_rewrite(cx: &mut RuleCx<'_, '_>, field: &str, rewrite: &RegexRewrite) {
+    check_regex(cx, format!("{field}.pattern.regex"), &rewrite.pattern.regex);
+    check_line(cx, format!("{field}.substitution"), &rewrite.substitution);
 }
 
 pub(super) fn check_host(cx: &mut RuleCx<'_, '_>, field: String, host: Option<&ArcStr>) {

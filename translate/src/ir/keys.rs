@@ -156,6 +156,10 @@ pub(crate) enum IndexKey {
     BoundAt(ClusterId, u16),
     /// Gateways that use an object: they send requests to a Service or an Upstream, or serve with a RouteOption.
     GatewaysOf(ResourceKey),
+    /// Gateway, port: that Gateway, while each connection there has its own rate limits.
+    LimitsPerConnection(ResourceKey, u16),
+    /// Gateway, port: that Gateway, while answers there tell of rate limits.
+    LimitsInHeaders(ResourceKey, u16),
     /// Gateway, port, HTTP filter: that Gateway, while a route there needs the filter. Its second user changes nothing.
     FilterAt(ResourceKey, u16, &'static str),
 }

@@ -11,6 +11,6 @@ pub(crate) use parent::{ParentIr, ParentListener, TableIr, VirtualHostRole};
 pub(crate) use rooted::{Rooted, Roots};
 pub(crate) use values::{
     AttachedSet, Attachment, BackendIr, ClientValidationIr, ConditionValue, Context, EndpointsIr,
-    ExternalAuthIr, GatewayIr, L4Backend, L4RouteIr, ListenerIr, PortIr, Scheme, TlsIr, UpstreamProtocol,
-    UpstreamTls, Value,
+    ExternalAuthIr, GatewayIr, L4Backend, L4RouteIr, Limits, ListenerIr, PortIr, Scheme, TlsIr,
+    UpstreamProtocol, UpstreamTls, Value,
 };

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use bytes::Bytes;
 use proto::{ArcStr, Kind, ResourceKey};
 
 use super::Scheme;
@@ -70,7 +71,7 @@ impl ParentIr {
         // An HTTP table is shared by the listeners of its port, an HTTPS table belongs to one.
         let is_shared = listener.scheme == Some(Scheme::Http);
         let hostname = |other: &ParentListener| (other.hostname.clone(), is_shared || other.is(listener));
-        Some(TableIr { hostnames: self.beside(listener).map(hostname).collect() })
+        Some(TableIr { hostnames: self.beside(listener).map(hostname).collect(), settings: BTreeMap::new() })
     }
 }
 
@@ -79,6 +80,8 @@ impl ParentIr {
 pub(crate) struct TableIr {
     /// Those of all listeners of the port, of protocol TLS too; true where the table has the listener's routes.
     pub(crate) hostnames: BTreeMap<ArcStr, bool>,
+    /// By a listener's hostname, what all its virtual hosts have: encoded fields of Envoy's message.
+    pub(crate) settings: BTreeMap<ArcStr, Bytes>,
 }
 
 /// What a domain of a route table is for.

@@ -341,6 +341,23 @@ pub(crate) struct L4Backend {
 pub(crate) struct Context {
     pub(crate) scheme: Scheme,
     pub(crate) port: u16,
+    /// Filled in only for routes with a rate limit.
+    pub(crate) limits: Limits,
+}
+
+impl Context {
+    pub(crate) fn new(scheme: Scheme, port: u16) -> Context {
+        Context { scheme, port, limits: Limits::default() }
+    }
+}
+
+/// How the rate limits of a port count, at all levels: Envoy wants it said with each.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub(crate) struct Limits {
+    /// Each connection has its own bucket.
+    pub(crate) per_connection: bool,
+    /// Answers say what is left.
+    pub(crate) in_headers: bool,
 }
 
 #[cfg(test)]

@@ -6,6 +6,11 @@ use schemars::{JsonSchema, Schema};
 use serde_json::{Map, Value, json};
 
 use super::Fields;
+use super::options::OptionsSpec;
+use super::options::http_listener::HttpListenerOptions;
+use super::options::listener::ListenerOptions;
+use super::options::route::Options;
+use super::options::virtual_host::VirtualHostOptions;
 
 const KEEP: &str = "x-kubernetes-preserve-unknown-fields";
 
@@ -22,7 +27,28 @@ pub struct Crd {
 
 /// All kinds whose definitions are made of their types.
 pub fn crds() -> Vec<Crd> {
-    vec![]
+    vec![
+        of_options::<Options>(Kind::ROUTE_OPTION, &["rto", "rtopts", "grto"], "rules of HTTPRoutes"),
+        of_options::<VirtualHostOptions>(
+            Kind::VIRTUAL_HOST_OPTION,
+            &["vho", "vhopts", "gvho"],
+            "the virtual hosts of listeners",
+        ),
+        of_options::<ListenerOptions>(
+            Kind::LISTENER_OPTION,
+            &["lisopts", "glisopts"],
+            "the connections of ports",
+        ),
+        of_options::<HttpListenerOptions>(
+            Kind::HTTP_LISTENER_OPTION,
+            &["hlisopts", "ghlisopts"],
+            "the requests of ports",
+        ),
+    ]
+}
+
+fn of_options<B: Fields>(kind: Kind, short_names: &[&str], target: &str) -> Crd {
+    crd::<OptionsSpec<B>, B>(kind, short_names, &format!("Options for {target}."))
 }
 
 /// The definition of a kind with the spec `S`, in which the block `B` stands, or which is that block.

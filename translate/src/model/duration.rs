@@ -78,6 +78,12 @@ impl GoDuration {
     }
 }
 
+impl From<GoDuration> for Duration {
+    fn from(duration: GoDuration) -> Duration {
+        duration.0
+    }
+}
+
 impl<'de> Deserialize<'de> for GoDuration {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let text = String::deserialize(deserializer)?;

@@ -16,10 +16,9 @@ mod http_route;
 mod l4_route;
 mod listener_filters;
 mod listener_set;
-mod options;
+pub(crate) mod options;
 mod reference;
 mod reference_grant;
-mod route_option;
 mod scalars;
 mod services;
 mod upstream;
@@ -56,10 +55,10 @@ pub(crate) use http_route::{
 pub(crate) use l4_route::{TcpRoute, TlsRoute, TlsSpec};
 pub(crate) use listener_filters::ExternalAuth;
 pub(crate) use listener_set::ListenerSet;
-pub(crate) use options::{CorsOptions, HeaderToAdd, Options};
+pub(crate) use options::route::Options;
+pub(crate) use options::{HttpListenerOption, ListenerOption, RouteOption, VirtualHostOption};
 pub(crate) use reference::{ParentRef, Reference, TargetRef};
 pub(crate) use reference_grant::ReferenceGrant;
-pub(crate) use route_option::RouteOption;
 pub(crate) use scalars::{Base64, Int64, Percent, Within};
 pub use services::services_of;
 pub(crate) use upstream::{Host, StaticHosts, Upstream};
@@ -93,6 +92,9 @@ macro_rules! models {
                 UPSTREAM => Upstream, Read;
                 BACKEND_TLS_POLICY => BackendTlsPolicy, Exact;
                 ROUTE_OPTION => RouteOption, Read;
+                VIRTUAL_HOST_OPTION => VirtualHostOption, Read;
+                LISTENER_OPTION => ListenerOption, Read;
+                HTTP_LISTENER_OPTION => HttpListenerOption, Read;
                 GATEWAY => Gateway, Read;
                 LISTENER_SET => ListenerSet, Read;
             }

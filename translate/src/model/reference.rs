@@ -35,14 +35,21 @@ impl Reference {
 }
 
 /// What a policy aims at, in its own namespace.
-#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct TargetRef {
     #[serde(default)]
+    #[schemars(with = "String")]
     pub(crate) group: ArcStr,
+    #[schemars(with = "String")]
     pub(crate) kind: ArcStr,
+    #[schemars(with = "String")]
     pub(crate) name: ArcStr,
-    /// A part of it, e.g. the name of a Service's port.
+    /// That of the policy, if it is set.
+    #[schemars(with = "Option<String>")]
+    pub(crate) namespace: Option<Name>,
+    /// A part of it: a listener of a Gateway, a rule of a route, a port of a Service.
+    #[schemars(with = "Option<String>")]
     pub(crate) section_name: Option<ArcStr>,
 }
 

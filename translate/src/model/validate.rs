@@ -4,11 +4,7 @@ use proto::{Fault, Kind, ResourceKey};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-use super::{
-    BackendTlsPolicy, ClusterTrustBundle, ConfigMap, CustomResourceDefinition, EndpointSlice, Gateway,
-    GatewayClass, GatewayParameters, GrpcRoute, HttpRoute, ListenerSet, Namespace, ReferenceGrant,
-    RouteOption, Secret, Service, TcpRoute, TlsRoute, Upstream, models,
-};
+use super::models;
 
 /// How exact we are with objects of a kind.
 #[derive(Clone, Copy, PartialEq)]
@@ -30,10 +26,10 @@ macro_rules! validate {
         /// An object with such faults should not be published: the last good version stays in effect.
         pub fn validate(key: &ResourceKey, object: &Value) -> Vec<Fault> {
             $(if key.kind == Kind::$kind {
-                return check::<$model>(key, object, Form::$exact);
+                return check::<super::$model>(key, object, Form::$exact);
             })*
             $(if key.kind == Kind::$lazy_kind {
-                return check::<$lazy>(key, object, Form::$lazy_exact);
+                return check::<super::$lazy>(key, object, Form::$lazy_exact);
             })*
             Vec::new()
         }

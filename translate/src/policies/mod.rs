@@ -2,8 +2,12 @@
 //! with one target are merged, and what is said of each. What all kinds have in common is here.
 
 pub(crate) mod backend_tls;
+pub(crate) mod listener_option;
+mod listeners;
+mod options;
 pub(crate) mod route_option;
 mod status;
+pub(crate) mod virtual_host_option;
 
 use std::sync::Arc;
 
@@ -12,7 +16,9 @@ use proto::{ArcStr, Fault, Kind, ResourceKey};
 
 use crate::cx::{Cx, GatewayApi, Output};
 use crate::ir::{ConditionValue, IndexKey, Roots, Value};
-use crate::model::{BackendTlsPolicy, RouteOption, TargetRef};
+use crate::model::{
+    BackendTlsPolicy, HttpListenerOption, ListenerOption, RouteOption, TargetRef, VirtualHostOption,
+};
 
 /// A kind of policy.
 pub(crate) trait Policy: Model<GatewayApi> {
@@ -21,8 +27,8 @@ pub(crate) trait Policy: Model<GatewayApi> {
     /// What `sectionName` names of them, e.g. `port`.
     const SECTION: &'static str;
 
-    /// True if several with one target are merged; otherwise the first has the whole say.
-    const ARE_MERGED: bool = false;
+    /// True if the first with a target has the whole say, and the others are in conflict with it.
+    const ONE_A_TARGET: bool = true;
 
     fn target_refs(&self) -> &[TargetRef];
 
@@ -31,6 +37,11 @@ pub(crate) trait Policy: Model<GatewayApi> {
 
     /// The names of an object's sections.
     fn sections(object: &ResourceKey, cx: &mut Cx<'_>) -> Vec<ArcStr>;
+
+    /// Why it has no effect on a Gateway that it aims at.
+    fn overruled(&self, _key: &ResourceKey, _gateway: &ResourceKey, _cx: &mut Cx<'_>) -> Option<Fault> {
+        None
+    }
 
     /// Its conditions `Accepted` and `ResolvedRefs`, by what it says itself.
     fn verdicts(
@@ -73,8 +84,13 @@ fn rank<P: Policy>(aimed: &Aimed<P>) -> (bool, &ArcStr, &ResourceKey) {
 
 /// What a reference of a policy names; `None` if it may not aim there.
 fn target<P: Policy>(policy: &ResourceKey, aim: &TargetRef) -> Option<ResourceKey> {
-    let is_right = P::TARGET.group() == aim.group && P::TARGET.kind() == aim.kind;
+    let is_right =
+        P::TARGET.group() == aim.group && P::TARGET.kind() == aim.kind && !is_elsewhere(policy, aim);
     is_right.then(|| policy.sibling(P::TARGET, policy.namespace.clone(), aim.name.clone()))
+}
+
+fn is_elsewhere(policy: &ResourceKey, aim: &TargetRef) -> bool {
+    aim.namespace.as_ref().is_some_and(|namespace| !namespace.is_empty() && *namespace != policy.namespace)
 }
 
 /// Has a policy found by what it aims at.
@@ -88,6 +104,9 @@ pub(crate) fn compute(key: &ResourceKey, cx: &mut Cx<'_>) -> Output {
     match &key.kind {
         kind if *kind == BackendTlsPolicy::KIND => status::compute::<BackendTlsPolicy>(key, cx),
         kind if *kind == RouteOption::KIND => status::compute::<RouteOption>(key, cx),
+        kind if *kind == VirtualHostOption::KIND => status::compute::<VirtualHostOption>(key, cx),
+        kind if *kind == ListenerOption::KIND => status::compute::<ListenerOption>(key, cx),
+        kind if *kind == HttpListenerOption::KIND => status::compute::<HttpListenerOption>(key, cx),
         _ => Output::of(Value::Absent),
     }
 }

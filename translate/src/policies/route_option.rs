@@ -6,74 +6,27 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use proto::{ArcStr, Fault, Kind, ResourceKey, literal};
+use proto::{ArcStr, Kind, ResourceKey, literal};
 
-use super::{Aimed, Policy};
+use super::Aimed;
+use super::options::OptionsBlock;
 use crate::cx::Cx;
 use crate::features::{self, FeatureIr};
-use crate::ir::{ConditionValue, NodeKey, Rooted, Roots};
-use crate::model::{HttpRoute, Reference, RouteOption, Rule, TargetRef};
-use crate::resolve::{Problem, RuleCx, fault, sentence};
+use crate::model::options::FIELD;
+use crate::model::{HttpRoute, Options, Reference, RouteOption, Rule};
+use crate::resolve::RuleCx;
 
-const FIELD: &str = "spec.options";
-
-impl Rooted for RouteOption {
-    const REPORTER: Option<fn(ResourceKey) -> NodeKey> = Some(NodeKey::PolicyStatus);
-
-    fn root(&self, key: &ResourceKey, roots: &mut Roots) {
-        super::root(self, key, roots);
-    }
-}
-
-impl Policy for RouteOption {
+impl OptionsBlock for Options {
     const TARGET: Kind = Kind::HTTP_ROUTE;
     const SECTION: &'static str = "rule";
-    const ARE_MERGED: bool = true;
-
-    fn target_refs(&self) -> &[TargetRef] {
-        &self.spec.target_refs
-    }
-
-    fn created(&self) -> &ArcStr {
-        &self.metadata.creation_timestamp
-    }
 
     fn sections(route: &ResourceKey, cx: &mut Cx<'_>) -> Vec<ArcStr> {
         let Some(Ok(route)) = cx.decode::<HttpRoute>(route) else { return Vec::new() };
         route.spec.rules.into_iter().flatten().filter_map(|rule| rule.name).collect()
     }
 
-    fn verdicts(
-        &self,
-        key: &ResourceKey,
-        cx: &mut Cx<'_>,
-        faults: &mut Vec<Fault>,
-    ) -> (ConditionValue, ConditionValue) {
-        let mut accepted = ConditionValue::yes(literal!("Accepted"), literal!("the options are in force"));
-        let mut resolved = ConditionValue::yes(literal!("ResolvedRefs"), literal!("all references resolve"));
-        let mut rule_cx = RuleCx::new(cx, key);
-        features::of_options(&mut rule_cx, FIELD, &self.spec.options.known);
-        let mut problems = rule_cx.problems;
-        problems.extend(self.spec.options.unknown.iter().map(|path| {
-            let field = format!("{FIELD}.{path}");
-            let remedy = "remove it, or correct its name; the other options are in force";
-            Problem::Value(
-                literal!("UnsupportedValue"),
-                fault(key, field, "the option is not supported", remedy),
-            )
-        }));
-        for problem in &problems {
-            let verdict = match problem {
-                Problem::Reference(..) => &mut resolved,
-                Problem::Value(..) => &mut accepted,
-            };
-            let (Problem::Reference(reason, fault) | Problem::Value(reason, fault)) = problem;
-            if verdict.holds {
-                *verdict = ConditionValue::no(reason.clone(), sentence(fault));
-            }
-            faults.push(fault.clone());
-        }
-        (accepted, resolved)
+    fn check(&self, cx: &mut RuleCx<'_, '_>) {
+        features::of_options(cx, FIELD, self);
     }
 }
 

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use proto::{Fault, JsonText, ObjectStatus, ParentStatus, Report, ResourceKey, literal};
+use proto::{Fault, JsonText, Kind, ObjectStatus, ParentStatus, Report, ResourceKey, literal};
 use serde_json::json;
 
-use super::{Policy, target};
+use super::{Policy, is_elsewhere, target};
 use crate::cx::{Cx, Output};
-use crate::ir::{ConditionValue, IndexKey, Value};
+use crate::ir::{ConditionValue, IndexKey, NodeKey, Value};
 use crate::model::TargetRef;
 use crate::resolve::{fault, sentence};
 
@@ -17,13 +17,19 @@ pub(super) fn compute<P: Policy>(key: &ResourceKey, cx: &mut Cx<'_>) -> Output {
     let mut faults = Vec::new();
     let (mut accepted, resolved) = policy.verdicts(key, cx, &mut faults);
     if accepted.holds
-        && !P::ARE_MERGED
+        && P::ONE_A_TARGET
         && let Some(fault) = conflict(key, policy.as_ref(), cx)
     {
         accepted = ConditionValue::no(literal!("Conflicted"), sentence(&fault));
         faults.push(fault);
     }
-    let Aims { gateways, nowhere } = aims(key, policy.as_ref(), cx, &mut faults);
+    let Aims { mut gateways, nowhere } = aims(key, policy.as_ref(), cx, &mut faults);
+    for (gateway, verdict) in gateways.iter_mut().filter(|(_, verdict)| verdict.is_none()) {
+        if let Some(fault) = policy.overruled(key, gateway, cx) {
+            *verdict = Some(ConditionValue::no(literal!("Conflicted"), sentence(&fault)));
+            faults.push(fault);
+        }
+    }
     let conditions = |missing: Option<ConditionValue>| {
         let accepted = missing.unwrap_or_else(|| accepted.clone());
         vec![accepted.condition(literal!("Accepted")), resolved.condition(literal!("ResolvedRefs"))]
@@ -71,9 +77,8 @@ fn aims<P: Policy>(key: &ResourceKey, policy: &P, cx: &mut Cx<'_>, faults: &mut 
             faults.push(fault);
             verdict
         });
-        let gateways: Vec<ResourceKey> = target::<P>(key, aim)
-            .map(|target| cx.members(IndexKey::GatewaysOf(target)).cloned().collect())
-            .unwrap_or_default();
+        let gateways: Vec<ResourceKey> =
+            target::<P>(key, aim).map(|target| gateways_of(target, cx)).unwrap_or_default();
         if let Some(verdict) = missing.clone().filter(|_| gateways.is_empty()) {
             let reference = json!({
                 "group": aim.group.as_str(),
@@ -95,10 +100,22 @@ fn aims<P: Policy>(key: &ResourceKey, policy: &P, cx: &mut Cx<'_>, faults: &mut 
     aims
 }
 
+/// The Gateways of ours that use a target, or are it.
+fn gateways_of(target: ResourceKey, cx: &mut Cx<'_>) -> Vec<ResourceKey> {
+    match target.kind == Kind::GATEWAY {
+        true => cx.node(NodeKey::Parent(target.clone())).map(|_| target).into_iter().collect(),
+        false => cx.members(IndexKey::GatewaysOf(target)).cloned().collect(),
+    }
+}
+
 /// What is wrong with a target that is not there.
 fn missing<P: Policy>(policy: &ResourceKey, index: usize, aim: &TargetRef, cx: &mut Cx<'_>) -> Option<Fault> {
     let (field, kind) = (format!("spec.targetRefs[{index}]"), P::TARGET);
     let (group, kind) = (kind.group(), kind.kind());
+    if is_elsewhere(policy, aim) {
+        let remedy = format!("move the policy into the namespace of the {kind}");
+        return Some(fault(policy, format!("{field}.namespace"), "is not that of the policy", remedy));
+    }
     let Some(object) = target::<P>(policy, aim) else {
         let problem = format!("{} {} is no {kind}", aim.kind, aim.name);
         let article = if kind.starts_with("HTTP") { "an" } else { "a" };

@@ -119,6 +119,16 @@ impl<'a, 'b> RuleCx<'a, 'b> {
             None if self.is_grpc() => Speak::Grpc,
             None => Speak::Http,
         };
+        self.cluster_speaking(reference, field, speak)
+    }
+
+    /// The same, for one that is spoken to in another way than the route's backends.
+    pub(crate) fn cluster_speaking(
+        &mut self,
+        reference: &Reference,
+        field: &str,
+        speak: Speak,
+    ) -> Option<ArcStr> {
         let Target { cluster, usable, gateways } =
             backend_ref::resolve(self.cx, self.route, reference, field, speak);
         self.gateways.extend(gateways);

@@ -48,6 +48,12 @@ fn objects() -> Vec<ResourceKey> {
         key(Kind::UPSTREAM, "apps", "u"),
         key(Kind::ROUTE_OPTION, "apps", "o"),
         key(Kind::ROUTE_OPTION, "apps", "p"),
+        key(Kind::VIRTUAL_HOST_OPTION, "infra", "o"),
+        key(Kind::VIRTUAL_HOST_OPTION, "infra", "p"),
+        key(Kind::LISTENER_OPTION, "infra", "o"),
+        key(Kind::LISTENER_OPTION, "infra", "p"),
+        key(Kind::HTTP_LISTENER_OPTION, "infra", "o"),
+        key(Kind::HTTP_LISTENER_OPTION, "infra", "p"),
         key(Kind::ENDPOINT_SLICE, "apps", "x-1"),
         key(Kind::ENDPOINT_SLICE, "apps", "x-2"),
         key(Kind::REFERENCE_GRANT, "infra", "grant"),
@@ -100,13 +106,7 @@ fn object(key: &ResourceKey, v: usize) -> Value {
                 {"useHttp2": true, "static": {"hosts": [host]}}]);
             json!({"spec": specs[v / 3 % 3]})
         }
-        "RouteOption" => {
-            let options = json!([{"timeout": "1s"}, {"hostRewrite": "h.example", "odd": 1},
-                {"shadowing": {"upstream": {"name": "u"}, "percentage": 50}}, {"cors": {}}]);
-            let aims = json!([{"group": "gateway.networking.k8s.io", "kind": "HTTPRoute", "name": pick(&["a", "b", "z"], v)}]);
-            json!({"metadata": {"creationTimestamp": pick(&["2026-01-01T00:00:00Z", "2026-01-02T00:00:00Z"], v)},
-                "spec": {"targetRefs": if v.is_multiple_of(4) { json!([]) } else { aims }, "options": options[v / 2 % 4]}})
-        }
+        kind if kind.ends_with("Option") => crate::options::object(kind, v),
         "EndpointSlice" => json!({
             "metadata": {"labels": {"kubernetes.io/service-name": pick(&["x", "x", "z"], v)}},
             "addressType": "IPv4",

@@ -2,6 +2,7 @@
 //! statuses that come of it. A comment `# show: …` in the first line names the kinds of resources to show
 //! (`virtual_hosts`, `listeners`, `http_filters`, `clusters`, `endpoints`, `secrets`, `route_tables`; default
 //! `virtual_hosts`); a comment `# placement: pods` places the proxies in pods. Statuses are always shown. `_defaults.yaml` is put before every case.
+//! A comment `# example: …` takes the objects of that row of `examples/rows/` instead.
 //! Each case is translated beside its twin in another cluster, of which nothing may be seen.
 //! `UPDATE_GOLDEN=1` rewrites the goldens and deletes those without a case.
 
@@ -68,7 +69,15 @@ fn twins(events: Vec<Event>) -> Vec<Event> {
 }
 
 fn render(defaults: &str, case: &str, printer: &Printer) -> String {
-    let events = crate::yaml::events(&[defaults, case]);
+    let events = match case.lines().find_map(|line| line.strip_prefix("# example: ")) {
+        Some(row) => {
+            let read = |file| {
+                fs::read_to_string(root().join("../../../examples/rows").join(row).join(file)).unwrap()
+            };
+            crate::yaml::events(&[&read("base.yaml"), &read("row.yaml")])
+        }
+        None => crate::yaml::events(&[defaults, case]),
+    };
     let in_pods = case.lines().any(|line| line == "# placement: pods");
     let env = if in_pods { translate::Env::pods() } else { translate::Env::default() };
     let snapshot = translate::translate(twins(events), &env);

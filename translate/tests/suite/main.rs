@@ -5,5 +5,6 @@
 
 mod equivalence;
 mod golden;
+mod options;
 mod scripts;
 mod yaml;

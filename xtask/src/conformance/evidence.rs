@@ -10,7 +10,8 @@ use crate::testbed::Bed;
 const SCRIPT: &str = r#"
 cd "$1" || exit 1
 for kind in gatewayclasses gateways listenersets httproutes grpcroutes tlsroutes tcproutes udproutes backendtlspolicies \
-            referencegrants gatewayparameters upstreams routeoptions services endpointslices deployments pods; do
+            referencegrants gatewayparameters upstreams routeoptions virtualhostoptions listeneroptions \
+            httplisteneroptions services endpointslices deployments pods; do
   kubectl get "$kind" -A -o yaml > "$kind.yaml" 2>/dev/null
   if grep -q '^items: \[\]$' "$kind.yaml"; then rm "$kind.yaml"; fi
 done

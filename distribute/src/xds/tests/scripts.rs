@@ -14,6 +14,7 @@
 use std::{collections::BTreeMap, fmt::Write as _};
 
 use datadriven::TestCase;
+use envoy_types::pb::envoy::config::core::v3::TypedExtensionConfig;
 use envoy_types::pb::envoy::{
     config::cluster::v3::{
         Cluster,
@@ -25,6 +26,7 @@ use prost::Message;
 use proto::{ArcStr, Cause, Put, RouteEntry, RouteSet, Routing, XdsKey, XdsKind};
 
 use super::bench::{Bench, NoKeys, gateway, put};
+use crate::xds::filters;
 use crate::{
     resource::ResourceType,
     scope::Offer,
@@ -149,7 +151,11 @@ fn piece(words: &[&str]) -> Put {
         }
         ["endpoints", name, body] => put(XdsKind::Endpoints, name, "", body.as_bytes().to_vec()),
         ["secret", name, body] => put(XdsKind::Secret, name, "", body.as_bytes().to_vec()),
-        ["filters", name, body] => put(XdsKind::HttpFilters, name, "", body.as_bytes().to_vec()),
+        ["filters", name, list] => {
+            let filter = |name: &str| TypedExtensionConfig { name: name.into(), typed_config: None };
+            let body = filters::encode((*name).into(), list.split(',').map(filter).collect());
+            put(XdsKind::HttpFilters, name, "", body.to_vec())
+        }
         ["listener", name, body] => put(XdsKind::Listener, name, "", body.as_bytes().to_vec()),
         ["table", name, body] => put(XdsKind::RouteTable, name, "", body.as_bytes().to_vec()),
         ["host", table, domain, body] => put(XdsKind::VirtualHost, table, domain, body.as_bytes().to_vec()),
@@ -195,6 +201,11 @@ fn shown(response: &Response) -> String {
                 let header = parts.next().unwrap();
                 let hosts: Vec<_> = parts.map(|part| shown_host(&part[1..])).collect();
                 format!("{}:{header}[{}]", one.name, hosts.join(" "))
+            }
+            ResourceType::HttpFilters => {
+                let names: Vec<_> =
+                    filters::decode(&one.body).unwrap().1.into_iter().map(|one| one.name).collect();
+                format!("{}:{}", one.name, names.join(","))
             }
             _ => format!("{}:{}", one.name, String::from_utf8(one.body.to_vec()).unwrap()),
         });

@@ -84,7 +84,12 @@ impl Instance {
         );
         let class = "apiVersion: gateway.networking.k8s.io/v1\nkind: GatewayClass\nmetadata: {name: fleetgate}\n\
                      spec: {controllerName: fleetgate.dev/gateway}\n";
-        Instance::spawn_of(command, &(class.to_owned() + &gateway("infra", "shared", &[listener])), http, arguments)
+        Instance::spawn_of(
+            command,
+            &(class.to_owned() + &gateway("infra", "shared", &[listener])),
+            http,
+            arguments,
+        )
     }
 
     /// Starts one with these objects alone, which have a listener at a port, and does not wait.

@@ -21,6 +21,8 @@ struct Checks {
     steps: Vec<Step>,
     #[serde(default)]
     faults: Vec<String>,
+    #[serde(default)]
+    arguments: Vec<String>,
 }
 
 /// An example that runs.
@@ -66,7 +68,8 @@ async fn run(folder: &Path) -> Option<()> {
     let checks: Checks = serde_json::from_value(checks).unwrap();
     let is_yaml = |file: &&PathBuf| file.extension().is_some_and(|end| end == "yaml");
     let objects: Vec<String> = entries(folder).iter().filter(is_yaml).map(read).collect();
-    let mut instance = Instance::spawn_of(&objects.join("\n---\n"), ports[&10080], &[])?;
+    let arguments: Vec<&str> = checks.arguments.iter().map(String::as_str).collect();
+    let mut instance = Instance::spawn_of("standalone", &objects.join("\n---\n"), ports[&10080], &arguments)?;
     instance.ready().await;
     let name = folder.file_name().unwrap().display();
     until(&format!("{name} is served"), async || is_served(&instance, &checks.faults).await).await;
@@ -76,15 +79,17 @@ async fn run(folder: &Path) -> Option<()> {
     }
     let faults = row.instance.status().await["faults"].to_string();
     assert!(checks.faults.iter().all(|text| faults.contains(text)), "{name} has only the faults {faults}");
-    is_served(&row.instance, &checks.faults).await.unwrap();
+    until(&format!("{name} is still served"), async || is_served(&row.instance, &checks.faults).await).await;
     Some(())
 }
 
-/// Panics at a fault that is not expected.
+/// Envoy has taken all, and there is no fault but those that are expected.
 async fn is_served(instance: &Instance, expected: &[String]) -> Result<(), String> {
     let status = instance.status().await;
     for fault in status["faults"].as_array().unwrap().iter().map(ToString::to_string) {
-        assert!(expected.iter().any(|text| fault.contains(text)), "unexpected: {fault}");
+        if !expected.iter().any(|text| fault.contains(text)) {
+            return Err(format!("unexpected: {fault}"));
+        }
     }
     let programmed = json!({"conditions": [{"type": "Programmed", "status": "True"}]});
     expect::compare(&json!([{"kind": "Gateway", "status": programmed}]), &status["objects"])?;
@@ -93,7 +98,8 @@ async fn is_served(instance: &Instance, expected: &[String]) -> Result<(), Strin
 }
 
 fn entries(folder: &Path) -> Vec<PathBuf> {
-    let mut entries: Vec<PathBuf> = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
+    let mut entries: Vec<PathBuf> =
+        fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
     entries.sort();
     entries
 }

@@ -30,11 +30,15 @@ pub(super) struct Step {
     object: Option<String>,
     envoy: Option<String>,
     file: Option<String>,
+    apply: Option<String>,
     expect: Value,
 }
 
 impl Step {
     pub(super) async fn run(&self, name: &str, row: &Row) {
+        if let Some(objects) = &self.apply {
+            return row.instance.write("applied.yaml", objects);
+        }
         if self.eventually || self.ask.is_none() {
             return until(name, async || compare(&self.expect, &self.result(row).await)).await;
         }

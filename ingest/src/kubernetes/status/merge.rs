@@ -31,6 +31,8 @@ const ANCESTORS: usize = 16;
 pub struct Writer<'a> {
     /// Our `controllerName`.
     pub controller: &'a str,
+    /// The namespace that we run in.
+    pub namespace: &'a str,
     /// The time of transitions, RFC 3339.
     pub now: &'a str,
 }
@@ -76,21 +78,26 @@ pub fn merge(kind: &Kind, writer: Writer<'_>, live: &Value, ours: Option<&Object
     (status != *live && !(live.is_null() && status == json!({}))).then_some(status)
 }
 
-/// What tools for k8sgateway 1.18 read. It has an entry a controller, by its namespace; ours is by its name, which no other
-/// installation has.
+/// What tools for k8sgateway 1.18 read: an entry a controller, by its namespace. Where another controller has that
+/// entry, ours is by our name.
 fn state(writer: Writer<'_>, status: &mut Map<String, Value>, ours: Option<&ObjectStatus>) {
     let mut all = status.get("statuses").and_then(Value::as_object).cloned().unwrap_or_default();
-    match ours.filter(|ours| !ours.ancestors.is_empty()) {
-        Some(ours) => {
-            let mut conditions = ours.ancestors.iter().flat_map(|ancestor| &ancestor.conditions);
-            let (state, reason) = match conditions.find(|condition| !condition.holds()) {
-                Some(refused) => ("Rejected", refused.message.as_str()),
-                None => ("Accepted", ""),
-            };
-            let entry = json!({"state": state, "reason": reason, "reportedBy": writer.controller});
-            all.insert(writer.controller.to_owned(), entry);
-        }
-        None => drop(all.remove(writer.controller)),
+    all.retain(|_, entry| entry["reportedBy"] != writer.controller);
+    if let Some(ours) = ours.filter(|ours| !ours.ancestors.is_empty()) {
+        let conditions = ours.ancestors.iter().flat_map(|ancestor| &ancestor.conditions);
+        let is_overruled = |condition: &Condition| condition.reason == "Conflicted";
+        let (state, reason) = match conditions.filter(|one| !one.holds()).min_by_key(|one| is_overruled(one))
+        {
+            Some(worst) if is_overruled(worst) => ("Warning", worst.message.as_str()),
+            Some(worst) => ("Rejected", worst.message.as_str()),
+            None => ("Accepted", ""),
+        };
+        let reason = &reason[..reason.floor_char_boundary(MESSAGE)];
+        let key = if all.contains_key(writer.namespace) { writer.controller } else { writer.namespace };
+        all.insert(
+            key.to_owned(),
+            json!({"state": state, "reason": reason, "reportedBy": writer.controller}),
+        );
     }
     if !all.is_empty() || status.contains_key("statuses") {
         status.insert("statuses".to_owned(), all.into());

@@ -46,6 +46,7 @@ enum Outcome {
 struct State {
     client: Client,
     controller: ArcStr,
+    namespace: String,
     seen: Seen,
     wanted: FxHashMap<ResourceKey, Option<Arc<ObjectStatus>>>,
     /// Versions that our writes have replaced: until the source has seen a newer one there is nothing to compare.
@@ -58,10 +59,12 @@ struct State {
     writes: JoinSet<(ResourceKey, Outcome)>,
 }
 
-/// Writes statuses until the updates end. What others write over ours is put right again.
+/// Writes statuses until the updates end. What others write over ours is put right again. `namespace` is the one
+/// that the controller runs in.
 pub async fn write(
     client: Client,
     controller: ArcStr,
+    namespace: String,
     seen: Seen,
     mut updates: mpsc::Receiver<StatusUpdate>,
 ) {
@@ -69,6 +72,7 @@ pub async fn write(
     let mut state = State {
         client,
         controller,
+        namespace,
         seen,
         wanted: FxHashMap::default(),
         replaced: FxHashMap::default(),
@@ -156,7 +160,7 @@ impl State {
         }
         self.replaced.remove(&key);
         let time = rfc3339(SystemTime::now());
-        let writer = Writer { controller: &self.controller, now: &time };
+        let writer = Writer { controller: &self.controller, namespace: &self.namespace, now: &time };
         let Some(status) = merge(&key.kind, writer, &observed.status, wanted.as_deref()) else {
             match wanted {
                 Some(_) => self.queue.done(&key, false, now),
@@ -236,12 +240,16 @@ impl State {
 /// A merge patch that leaves nothing of the old status which the new one has not.
 fn body(live: &Value, status: Value, uid: &str, resource_version: &str) -> Value {
     let mut status = status;
-    if let (Some(live), Some(fields)) = (live.as_object(), status.as_object_mut()) {
-        for gone in live.keys().filter(|field| !fields.contains_key(*field)).cloned().collect::<Vec<_>>() {
-            fields.insert(gone, Value::Null);
-        }
-    }
+    null_what_is_gone(live, &mut status);
     json!({"metadata": {"uid": uid, "resourceVersion": resource_version}, "status": status})
+}
+
+/// At all depths: a merge patch keeps what it does not name.
+fn null_what_is_gone(live: &Value, wanted: &mut Value) {
+    let (Some(live), Some(fields)) = (live.as_object(), wanted.as_object_mut()) else { return };
+    for (name, live) in live {
+        null_what_is_gone(live, fields.entry(name).or_insert(Value::Null));
+    }
 }
 
 /// By the clock that tests can stop.
@@ -292,7 +300,13 @@ mod tests {
         let kind = GroupVersionKind::gvk(Kind::GATEWAY.group(), "v1", "Gateway");
         seen.serve(&Kind::GATEWAY, Some(ApiResource::from_gvk_with_plural(&kind, "gateways")));
         let (updates, receiver) = mpsc::channel(64);
-        tokio::spawn(write(Client::new(service, "default"), "us".into(), seen.clone(), receiver));
+        tokio::spawn(write(
+            Client::new(service, "default"),
+            "us".into(),
+            "ours".into(),
+            seen.clone(),
+            receiver,
+        ));
         for number in 0..gateways {
             let key = ResourceKey::local(Kind::GATEWAY, "default", format!("g{number}"));
             let (uid, resource_version) = ("u".into(), "1".into());
@@ -302,6 +316,13 @@ mod tests {
             updates.send(StatusUpdate { key, status: Some(status) }).await.unwrap();
         }
         updates
+    }
+
+    #[test]
+    fn an_entry_that_is_gone_is_taken_out_by_the_patch() {
+        let live = json!({"statuses": {"ours": {"state": "Accepted"}, "theirs": {}}, "gone": []});
+        let patch = super::body(&live, json!({"statuses": {"theirs": {}}}), "u", "1");
+        assert_eq!(patch["status"], json!({"statuses": {"ours": null, "theirs": {}}, "gone": null}));
     }
 
     #[tokio::test(start_paused = true)]

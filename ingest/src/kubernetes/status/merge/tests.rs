@@ -4,8 +4,10 @@ use serde_json::{Value, json};
 
 use super::{Writer, merge};
 
-const NOW: Writer<'_> = Writer { controller: "fleetgate.dev/gateway", now: "2026-01-02T00:00:00Z" };
-const LATER: Writer<'_> = Writer { controller: "fleetgate.dev/gateway", now: "2027-01-02T00:00:00Z" };
+const NOW: Writer<'_> =
+    Writer { controller: "fleetgate.dev/gateway", namespace: "gloo-system", now: "2026-01-02T00:00:00Z" };
+const LATER: Writer<'_> =
+    Writer { controller: "fleetgate.dev/gateway", namespace: "gloo-system", now: "2027-01-02T00:00:00Z" };
 
 fn accepted(holds: bool) -> Vec<Condition> {
     vec![Condition::new("Accepted", holds, if holds { "Accepted" } else { "NoMatchingParent" }, "m")]
@@ -174,4 +176,12 @@ fn a_route_option_has_a_state_as_in_k8sgateway_too() {
     let accepted = merge(&Kind::ROUTE_OPTION, LATER, &rejected, Some(&ours(true))).unwrap();
     assert_eq!(accepted["statuses"][NOW.controller]["state"], "Accepted");
     assert_eq!(merge(&Kind::ROUTE_OPTION, LATER, &accepted, None).unwrap()["statuses"], others["statuses"]);
+
+    let mut overruled = ours(false);
+    overruled.ancestors[0].conditions[0].reason = "Conflicted".into();
+    let earlier = json!({"statuses": {NOW.controller: entry}});
+    let alone = merge(&Kind::VIRTUAL_HOST_OPTION, NOW, &earlier, Some(&overruled)).unwrap();
+    let entry = json!({"state": "Warning", "reason": "why", "reportedBy": NOW.controller});
+    assert_eq!(alone["statuses"], json!({"gloo-system": entry}), "by the namespace, where that is free");
+    assert_eq!(merge(&Kind::VIRTUAL_HOST_OPTION, NOW, &alone, Some(&overruled)), None);
 }

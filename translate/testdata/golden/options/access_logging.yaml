@@ -1,0 +1,2 @@
+# show: listeners
+# example: access-logging

@@ -1,0 +1,2 @@
+# show: http_filters
+# example: compression

@@ -1,0 +1,2 @@
+# show: listeners, virtual_hosts
+# example: connection-manager

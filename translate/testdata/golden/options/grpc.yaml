@@ -1,0 +1,2 @@
+# show: scoped_listeners, http_filters
+# example: grpc

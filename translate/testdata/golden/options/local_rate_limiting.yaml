@@ -1,0 +1,2 @@
+# show: listeners, http_filters, virtual_hosts
+# example: local-rate-limiting

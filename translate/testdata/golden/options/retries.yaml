@@ -1,0 +1,2 @@
+# show: virtual_hosts
+# example: retries
