@@ -14,7 +14,7 @@ use serde_json::json;
 
 use crate::args::{HELP, Options, required};
 use crate::bed::{ClusterDir, Plan};
-use crate::{cluster, init, node, supervise};
+use crate::{cluster, init, links, node, supervise};
 
 /// How long a cluster may take to come up, or to go.
 const PATIENCE: Duration = Duration::from_secs(300);
@@ -74,6 +74,7 @@ fn up(options: &Options) -> anyhow::Result<ExitCode> {
         }
         eprintln!("cluster {} is ready after {:.1} s", dir.path().display(), begun.elapsed().as_secs_f64());
     }
+    links::connect(&dirs)?;
     show(options, &dirs)
 }
 

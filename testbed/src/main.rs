@@ -8,6 +8,7 @@ mod control_plane;
 mod forward;
 mod init;
 mod kubeconfig;
+mod links;
 mod node;
 mod pki;
 mod process;

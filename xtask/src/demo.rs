@@ -3,7 +3,7 @@
 mod config;
 mod edit;
 mod http;
-mod interrupt;
+pub(crate) mod interrupt;
 mod ports;
 mod process;
 mod traffic;

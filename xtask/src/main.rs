@@ -1,4 +1,4 @@
-//! Chores of the workspace: `cargo xtask tools | test | lint | demo | testbed | conformance`.
+//! Chores of the workspace: `cargo xtask tools | test | lint | demo | fleet-demo | testbed | conformance`.
 
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -7,6 +7,7 @@ mod chaos;
 mod command;
 mod conformance;
 mod demo;
+mod fleet_demo;
 mod lint;
 mod programs;
 mod test;
@@ -20,6 +21,7 @@ const HELP: &str = "\
 Chores of the fleetgate workspace.
 
   cargo xtask demo [--once]           the quickstart example, live, through a real Envoy; --once ends it, for CI
+  cargo xtask fleet-demo [--once]     a hub and three clusters in a test bed, by the charts, with real Envoys (root)
   cargo xtask tools [--print TOOL]    fetch and build the pinned programs into .tools/; --print makes one of them and
                                       prints its path: envoy, etcd, kube-apiserver, kube-controller-manager, kubectl,
                                       helm, echo-basic, nats-server, conformance
@@ -76,6 +78,7 @@ fn run(mut arguments: pico_args::Arguments) -> Outcome {
             Ok(())
         }
         Some("demo") => demo::run(once),
+        Some("fleet-demo") => fleet_demo::run(once),
         Some("tools") => tools::run_tools(print.as_deref()),
         Some("test") => test::run(&test::Options { quick, build_only }),
         Some("lint") => lint::run_lint(),

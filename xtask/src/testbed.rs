@@ -33,20 +33,34 @@ pub(crate) fn run_testbed(rest: &[OsString]) -> Outcome {
     }
 }
 
-/// A bed of the chores' own, of one cluster.
+/// A bed of the chores' own, and the cluster of it that commands run in.
 pub(crate) struct Bed {
     name: &'static str,
+    cluster: usize,
 }
 
 impl Bed {
     /// Starts it anew, with a release channel of these definitions of the Gateway API.
     pub(crate) fn up(name: &'static str, channel: &str, definitions: &Path) -> Outcome<Bed> {
-        let bed = Bed { name };
+        let bed = Bed { name, cluster: 0 };
         bed.down()?;
         let mut up = bed.testbed("up");
         up.args(["--channel", channel]).arg("--definitions").arg(definitions);
         run(up.arg("--images").arg(images()?))?;
         Ok(bed)
+    }
+
+    /// Starts it anew, with so many clusters; none stays if one does not come up.
+    pub(crate) fn with_clusters(name: &'static str, count: usize) -> Outcome<Bed> {
+        let bed = Bed { name, cluster: 0 };
+        bed.down()?;
+        let up = run(bed.testbed("up").args(["--clusters", &count.to_string(), "--images"]).arg(images()?));
+        up.inspect_err(|_| drop(bed.down())).map(|()| bed)
+    }
+
+    /// The same bed, for commands in another cluster, counted from 0.
+    pub(crate) fn cluster(&self, cluster: usize) -> Bed {
+        Bed { name: self.name, cluster }
     }
 
     /// Ends it, with all that runs in it.
@@ -57,7 +71,7 @@ impl Bed {
     /// A command in its namespaces.
     pub(crate) fn command(&self, words: &[&str]) -> Command {
         let mut shell = self.testbed("shell");
-        shell.arg("--").args(words);
+        shell.args(["--cluster", &self.cluster.to_string(), "--"]).args(words);
         shell
     }
 

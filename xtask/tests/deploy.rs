@@ -24,9 +24,9 @@ fn between<'a>(text: &'a str, from: &str, to: &str) -> &'a str {
 }
 
 /// Paths of all values that have none below them. Reads what values.yaml consists of: a key a line.
-fn values() -> BTreeSet<String> {
+fn values(chart: &str) -> BTreeSet<String> {
     let (mut open, mut paths): (Vec<(usize, String)>, BTreeSet<String>) = (Vec::new(), BTreeSet::new());
-    for line in read("deploy/charts/fleetgate/values.yaml").lines() {
+    for line in read(&format!("deploy/charts/{chart}/values.yaml")).lines() {
         let content = line.trim_start();
         if content.is_empty() || content.starts_with(['#', '-']) {
             continue;
@@ -53,10 +53,14 @@ fn ancestors(path: &str) -> impl Iterator<Item = &str> {
 
 #[test]
 fn the_table_of_values_has_all_of_them_and_no_others() {
-    let manual = read("deploy/charts/fleetgate/README.md");
+    ["fleetgate", "fleetgate-hub"].into_iter().for_each(check_table);
+}
+
+fn check_table(chart: &str) {
+    let manual = read(&format!("deploy/charts/{chart}/README.md"));
     let rows = manual.lines().filter_map(|line| line.strip_prefix("| `")?.split_once('`'));
     let documented: BTreeSet<&str> = rows.map(|(path, _)| path).collect();
-    let values = values();
+    let values = values(chart);
     let missing: Vec<_> =
         values.iter().filter(|path| !ancestors(path).any(|part| documented.contains(part))).collect();
     assert!(missing.is_empty(), "the chart's README does not have {missing:?}");
@@ -67,9 +71,14 @@ fn the_table_of_values_has_all_of_them_and_no_others() {
 
 #[test]
 fn the_schema_has_all_values_and_refuses_others() {
-    let schema: Value = serde_json::from_str(&read("deploy/charts/fleetgate/values.schema.json")).unwrap();
+    ["fleetgate", "fleetgate-hub"].into_iter().for_each(check_schema);
+}
+
+fn check_schema(chart: &str) {
+    let schema: Value =
+        serde_json::from_str(&read(&format!("deploy/charts/{chart}/values.schema.json"))).unwrap();
     assert_eq!(schema["additionalProperties"], false);
-    let values = values();
+    let values = values(chart);
     for path in &values {
         let mut place = &schema;
         for part in path.split('.') {
@@ -88,7 +97,7 @@ fn the_schema_has_all_values_and_refuses_others() {
 #[test]
 fn versions_are_the_same_everywhere() {
     let version = between(&read("Cargo.toml"), "[workspace.package]\nversion = \"", "\"").to_owned();
-    for chart in ["fleetgate", "fleetgate-crds"] {
+    for chart in ["fleetgate", "fleetgate-agent", "fleetgate-crds", "fleetgate-hub"] {
         let about = read(&format!("deploy/charts/{chart}/Chart.yaml"));
         assert!(about.contains(&format!("\nversion: {version}\n")), "{chart}: version");
         assert!(about.contains(&format!("\nappVersion: \"{version}\"\n")), "{chart}: appVersion");

@@ -99,6 +99,8 @@ fn links_lead_to_files() {
         "loadtest/README.md",
         "deploy/README.md",
         "deploy/charts/fleetgate/README.md",
+        "deploy/charts/fleetgate-agent/README.md",
+        "deploy/charts/fleetgate-hub/README.md",
         "deploy/charts/fleetgate-crds/README.md",
     ] {
         let path = root().join(document);

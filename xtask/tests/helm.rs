@@ -6,7 +6,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
-const CHARTS: [&str; 2] = ["fleetgate", "fleetgate-crds"];
+const CHARTS: [&str; 3] = ["fleetgate", "fleetgate-crds", "fleetgate-hub"];
+const AGENT: &str = "cluster.name=east,hub.url=https://hub:1,join.token=fg1.secret";
 
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap().to_owned()
@@ -60,7 +61,8 @@ fn charts_have_no_lint() {
 fn values_give_what_the_goldens_say() {
     for set in sets() {
         let values = format!("deploy/tests/{set}.yaml");
-        let Some(output) = template("fleetgate", &["--values", &values]) else { return };
+        let chart = if set.starts_with("hub") { "fleetgate-hub" } else { "fleetgate" };
+        let Some(output) = template(chart, &["--values", &values]) else { return };
         assert!(output.status.success(), "{set}: {}", text(&output.stderr));
         let golden = root().join(format!("deploy/tests/{set}.golden.yaml"));
         if std::env::var_os("UPDATE_GOLDEN").is_some() {
@@ -141,6 +143,45 @@ fn values_that_are_none_are_refused() {
         let told = text(&output.stderr);
         assert!(!output.status.success() && told.contains(word), "{values}: {told}");
     }
+}
+
+#[test]
+fn values_that_make_no_fleet_are_refused() {
+    for (name, values, word) in [
+        ("fleetgate", AGENT, "use the chart fleetgate-agent"),
+        ("fleetgate-agent", "hub.url=hub:1", "cluster.name is missing"),
+        ("fleetgate-agent", "cluster.name=east", "hub.url is missing"),
+        ("fleetgate-agent", "cluster.name=local,hub.url=hub:1", "cluster"),
+        ("fleetgate-agent", "cluster.name=east,hub.url=hub", "url"),
+        ("fleetgate-agent", &format!("{AGENT},join.existingSecret=s"), "not both"),
+        ("fleetgate-hub", "distributor.replicaCount=2", "replicaCount"),
+        ("fleetgate-hub", "translator.replicas=2", "replicas"),
+        ("fleetgate-hub", "fleet.partitions=64", "give 34Gi or more"),
+        ("fleetgate-hub", "service.ports.hub=4222", "the same"),
+        ("fleetgate-hub", &format!("fullnameOverride={}", "a".repeat(41)), "set fullnameOverride"),
+    ] {
+        let Some(output) = template(name, &["--set", values]) else { return };
+        let told = text(&output.stderr);
+        assert!(!output.status.success() && told.contains(word), "{values}: {told}");
+    }
+}
+
+/// Names, selectors and addresses stay, so a release can go from one chart to the other in place.
+#[test]
+fn the_agent_only_adds_to_the_one_cluster_chart() {
+    let Some(alone) = template("fleetgate", &[]) else { return };
+    let agent = template("fleetgate-agent", &["--set", AGENT]).unwrap();
+    assert!(agent.status.success(), "{}", text(&agent.stderr));
+    let (alone, agent) = (text(&alone.stdout).replace("- standalone", "- agent"), text(&agent.stdout));
+    let mut lines = agent.lines();
+    for line in alone.lines().filter(|line| !line.starts_with("# Source") && !line.contains("helm.sh/chart"))
+    {
+        assert!(lines.any(|other| other == line), "the agent lacks {line:?}");
+    }
+    for added in ["value: \"east\"", "token: ZmcxLnNlY3JldA==", "[fleetgate-agent-credentials]"] {
+        assert!(agent.contains(added), "{added}");
+    }
+    assert!(!agent.contains("fg1.secret"), "the token is in its Secret only");
 }
 
 #[test]

@@ -3,6 +3,21 @@ global:
   imageRegistry: ""
   imagePullSecrets: []
 
+# These three are for the chart fleetgate-agent, which shares this file.
+cluster:
+  # Its name in the fleet.
+  name: ""
+hub:
+  # HOST:PORT of the distributors; several with commas.
+  url: ""
+  # How long the hub may be away or behind before the agent translates for itself.
+  islandAfter: 10s
+join:
+  # What `fleetgate cluster join NAME` prints; needed until the cluster has joined.
+  token: ""
+  # Or a Secret that has it under the key "token".
+  existingSecret: ""
+
 nameOverride: ""
 fullnameOverride: ""
 # Added to all objects.

@@ -107,7 +107,9 @@ fn tell(event: &Event, last: &Mutex<String>) {
         return;
     }
     match event {
-        Event::Connected | Event::Closed => tracing::info!("NATS: {text}"),
+        // We dropped the client.
+        Event::Closed => {}
+        Event::Connected => tracing::info!("NATS: {text}"),
         _ => tracing::warn!("NATS: {text}"),
     }
 }

@@ -5,15 +5,18 @@ use std::time::SystemTime;
 use identity::{Files, PublicKeys, Subjects};
 use join::{BUCKET, Joining};
 
-use crate::hub::{HOUR, Hub, cluster, is_admitted, joined, refused, until};
+use crate::hub::{HOUR, Hub, cluster, is_admitted, joined, refused, settled, until};
 
 #[tokio::test]
 async fn a_removed_cluster_is_refused_everywhere_and_without_nats() {
     let Some(mut hub) = Hub::start().await else { return };
     let (old, second) = (hub.member("east", "old").await, hub.distributor("second").await);
     assert!(is_admitted(&second, &old).await);
-    refused(hub.operator().remove(&cluster("west")).await, "there is no cluster west");
-    hub.operator().remove(&cluster("east")).await.unwrap();
+    refused(
+        settled(async || hub.operator().remove(&cluster("west")).await).await,
+        "there is no cluster west",
+    );
+    settled(async || hub.operator().remove(&cluster("east")).await).await.unwrap();
     assert!(!is_admitted(&hub.address, &old).await);
     until(async || !is_admitted(&second, &old).await).await;
     std::fs::remove_file(hub.dir.path().join("old/tls.crt")).unwrap();
@@ -36,9 +39,9 @@ async fn a_name_stays_taken_when_the_bucket_is_forged_or_lost() {
     let jetstream = async_nats::jetstream::new(hub.client(&hub.credentials("translator")).await);
     let forged = r#"{"version": 9, "changed": 0, "revoked": []}"#.to_owned() + &" ".repeat(32);
     jetstream.get_key_value(BUCKET).await.unwrap().put("east", forged.into()).await.unwrap();
-    refused(hub.operator().invite(&cluster("east"), HOUR).await, "is taken");
+    refused(settled(async || hub.operator().invite(&cluster("east"), HOUR).await).await, "is taken");
     jetstream.delete_key_value(BUCKET).await.unwrap();
-    refused(hub.operator().invite(&cluster("east"), HOUR).await, "is taken");
+    refused(settled(async || hub.operator().invite(&cluster("east"), HOUR).await).await, "is taken");
 }
 
 #[tokio::test]

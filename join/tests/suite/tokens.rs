@@ -5,7 +5,7 @@ use std::time::Duration;
 use identity::Principal;
 use join::{Joining, Operator, Standing, Token};
 
-use crate::hub::{HOUR, Hub, cluster, joined, refused};
+use crate::hub::{HOUR, Hub, cluster, joined, refused, settled};
 
 #[tokio::test]
 async fn a_token_works_once_but_a_retry_with_the_same_keys_is_no_second_use() {
@@ -21,7 +21,10 @@ async fn a_token_works_once_but_a_retry_with_the_same_keys_is_no_second_use() {
     // As if the answer was lost.
     std::fs::remove_file(hub.dir.path().join(dir).join("tls.crt")).unwrap();
     assert!(joined(agent(dir)).await.unwrap().issued().key == won.issued().key);
-    refused(hub.operator().invite(&cluster("east"), HOUR).await, "the name east is taken");
+    refused(
+        settled(async || hub.operator().invite(&cluster("east"), HOUR).await).await,
+        "the name east is taken",
+    );
 }
 
 #[tokio::test]
@@ -44,7 +47,7 @@ async fn tokens_that_do_not_fit_are_refused_with_a_remedy() {
     refused(joined(hub.agent("east", "b", Some(&replaced))).await, "the name east is taken");
     refused(joined(hub.agent("east", "a", Some(&strange))).await, "delete it to join anew");
     refused(joined(hub.agent("west", "a", None)).await, "credentials of agent/east");
-    refused(hub.operator().invite(&cluster("a.>"), HOUR).await, "no DNS label");
+    refused(settled(async || hub.operator().invite(&cluster("a.>"), HOUR).await).await, "no DNS label");
     let usurper = Operator::new(std::slice::from_ref(&hub.address), &east);
     refused(usurper.invite(&cluster("west"), HOUR).await, "agent/east may not call");
     refused(usurper.remove(&cluster("east")).await, "agent/east may not call");

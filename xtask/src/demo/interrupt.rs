@@ -9,11 +9,11 @@ use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
 use crate::Outcome;
 
 /// Whether somebody asked for the end.
-pub(super) struct Interrupt(Arc<AtomicBool>);
+pub(crate) struct Interrupt(Arc<AtomicBool>);
 
 impl Interrupt {
     /// From now on these signals are noted instead of ending the process.
-    pub(super) fn install() -> Outcome<Interrupt> {
+    pub(crate) fn install() -> Outcome<Interrupt> {
         let asked = Arc::new(AtomicBool::new(false));
         for signal in [SIGINT, SIGTERM, SIGHUP] {
             signal_hook::flag::register(signal, Arc::clone(&asked))
@@ -23,12 +23,12 @@ impl Interrupt {
     }
 
     /// An error once the end was asked for.
-    pub(super) fn check(&self) -> Outcome {
+    pub(crate) fn check(&self) -> Outcome {
         if self.0.load(Ordering::Relaxed) { Err("interrupted".to_owned()) } else { Ok(()) }
     }
 
     /// Sleeps, but not on when the end is asked for.
-    pub(super) fn pause(&self, time: Duration) -> Outcome {
+    pub(crate) fn pause(&self, time: Duration) -> Outcome {
         let end = Instant::now() + time;
         while Instant::now() < end {
             self.check()?;

@@ -1,5 +1,11 @@
+{{- /* Something in the chart fleetgate-agent, which has these templates too. */}}
+{{- define "fleetgate.isAgent" -}}
+{{- if eq (index .Chart.Annotations "fleetgate.dev/command") "agent" }}yes{{ end }}
+{{- end }}
+
+{{- /* The same in both charts, so that a release can go from one to the other. */}}
 {{- define "fleetgate.name" -}}
-{{- default .Chart.Name .Values.nameOverride | trunc 63 | trimSuffix "-" }}
+{{- default (trimSuffix "-agent" .Chart.Name) .Values.nameOverride | trunc 63 | trimSuffix "-" }}
 {{- end }}
 
 {{- /* A release's name may have dots, a Service's must not. */}}
@@ -134,6 +140,15 @@ app.kubernetes.io/component: control-plane
 
 {{- /* Two pods with one log would undo each other's work: only one can have a volume. */}}
 {{- define "fleetgate.checkValues" -}}
+{{- if include "fleetgate.isAgent" . }}
+{{- $_ := required "cluster.name is missing: set it to the name that `fleetgate cluster join` was given" .Values.cluster.name }}
+{{- $_ = required "hub.url is missing: set it to HOST:PORT of the hub" .Values.hub.url }}
+{{- if and .Values.join.token .Values.join.existingSecret }}
+{{- fail "join: set token or existingSecret, not both" }}
+{{- end }}
+{{- else if (.Values.hub).url }}
+{{- fail "hub.url is set, but this chart joins no fleet: use the chart fleetgate-agent" }}
+{{- end }}
 {{- $many := or .Values.autoscaling.enabled (gt (int .Values.replicaCount) 1) }}
 {{- if and .Values.state.persistence.enabled $many }}
 {{- fail "state.persistence.enabled goes with one replica only: set replicaCount to 1 and autoscaling.enabled to false, or turn persistence off (the log is made anew from the API server)" }}

@@ -51,7 +51,7 @@ spec:
         image: {{ include "fleetgate.image" (list .Values.image .) | quote }}
         imagePullPolicy: {{ .Values.image.pullPolicy }}
         args:
-        - standalone
+        - {{ if include "fleetgate.isAgent" . }}agent{{ else }}standalone{{ end }}
         - --kubernetes
         {{- with .Values.extraArgs }}
         {{- toYaml . | nindent 8 }}
@@ -89,6 +89,21 @@ spec:
           value: {{ .Values.logLevel }}
         - name: FLEETGATE_PROXY_IMAGE
           value: {{ include "fleetgate.image" (list .Values.proxy.image .) | quote }}
+        {{- if include "fleetgate.isAgent" . }}
+        - name: FLEETGATE_CLUSTER_NAME
+          value: {{ .Values.cluster.name | quote }}
+        - name: FLEETGATE_HUB
+          value: {{ .Values.hub.url | quote }}
+        - name: FLEETGATE_ISLAND_AFTER
+          value: {{ .Values.hub.islandAfter | quote }}
+        - name: FLEETGATE_JOIN_TOKEN
+          valueFrom:
+            secretKeyRef:
+              name: {{ default (include "fleetgate.tokenSecret" .) .Values.join.existingSecret }}
+              key: token
+              # A cluster that has joined needs none.
+              optional: true
+        {{- end }}
         {{- with .Values.extraEnv }}
         {{- toYaml . | nindent 8 }}
         {{- end }}

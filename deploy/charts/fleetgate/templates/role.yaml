@@ -15,6 +15,13 @@ rules:
 - apiGroups: [""]
   resources: [secrets]
   verbs: [create]
+{{- if include "fleetgate.isAgent" . }}
+# Who the cluster is in its fleet.
+- apiGroups: [""]
+  resources: [secrets]
+  resourceNames: [fleetgate-agent-credentials]
+  verbs: [get, patch]
+{{- end }}
 # That a replica leads.
 - apiGroups: [events.k8s.io]
   resources: [events]

@@ -1,0 +1,1 @@
+../../fleetgate/templates/_helpers.tpl

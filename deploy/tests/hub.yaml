@@ -1,0 +1,1 @@
+host: hub.example.com
