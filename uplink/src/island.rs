@@ -10,7 +10,7 @@ use proto::{ContentHash, Revision};
 
 /// A hub that is no further behind takes over again: under steady changes it is never quite level.
 const CLOSE: Duration = Duration::from_millis(500);
-/// How long proxies that have nothing yet wait for the hub at most.
+/// How long an agent that starts waits for the hub at most: it is not ready before its listing is served.
 const FIRST: Duration = Duration::from_secs(1);
 
 /// What the agent does next.
@@ -20,6 +20,8 @@ pub(crate) enum Step {
     Wait,
     /// Serves what the hub has, as this revision of its own log.
     Follow(Revision),
+    /// Serves on what it serves, as this revision: the log has the same objects there.
+    Keep(Revision),
     /// Translates all of its log itself.
     Translate,
 }
@@ -39,6 +41,8 @@ pub(crate) struct Island {
     /// Oldest first: the one that is served and all after it; on an island, also those of the last moments.
     states: VecDeque<State>,
     served: Option<Revision>,
+    /// What was served from the disk at the start.
+    restored: Option<Revision>,
     hub: Option<ContentHash>,
     away_since: Option<Duration>,
     /// Since when the hub has lacked something, if that has made an island.
@@ -54,6 +58,7 @@ impl Island {
             after,
             states: VecDeque::new(),
             served: None,
+            restored: None,
             hub: None,
             away_since: Some(Duration::ZERO),
             island_since: None,
@@ -66,7 +71,13 @@ impl Island {
         self.states.push_back(State { revision, digest, since: now });
     }
 
-    /// The newest state is served already: from the disk, or by the island's engine.
+    /// The newest state is served from the disk.
+    pub(crate) fn restored(&mut self) {
+        self.served_newest();
+        self.restored = self.served;
+    }
+
+    /// The newest state is served by the island's engine.
     pub(crate) fn served_newest(&mut self) {
         self.served = self.states.back().map(|state| state.revision);
     }
@@ -102,15 +113,27 @@ impl Island {
             self.island_since = None;
             self.states.retain(|state| Some(state.revision) >= self.served);
         }
-        let followed = self.of_hub().map(|place| {
-            self.states.drain(..place);
-            *self.served.insert(self.states[0].revision)
-        });
+        let step = match self.of_hub() {
+            Some(place) => Step::Follow(self.serve(place)),
+            None => self.as_served().map_or(Step::Wait, |place| Step::Keep(self.serve(place))),
+        };
         if self.deadline().is_some_and(|deadline| deadline <= now) {
-            (self.island_since, self.is_heard) = (self.waits_since(), false);
+            (self.island_since, self.is_heard) =
+                (self.unserved_since().into_iter().chain(self.away_since).min(), false);
             return self.translate();
         }
-        followed.map_or(Step::Wait, Step::Follow)
+        step
+    }
+
+    fn serve(&mut self, place: usize) -> Revision {
+        self.states.drain(..place);
+        *self.served.insert(self.states[0].revision)
+    }
+
+    /// The place of the newest state that is the same as the one served, and later.
+    fn as_served(&self) -> Option<usize> {
+        let served = self.states.front().filter(|state| Some(state.revision) == self.served)?;
+        self.states.iter().rposition(|state| state.digest == served.digest).filter(|place| *place > 0)
     }
 
     fn translate(&mut self) -> Step {
@@ -123,16 +146,20 @@ impl Island {
         self.states.iter().rposition(|state| Some(state.digest) == self.hub)
     }
 
-    fn waits_since(&self) -> Option<Duration> {
-        let unserved = self.states.iter().find(|state| Some(state.revision) > self.served);
-        unserved.map(|state| state.since).into_iter().chain(self.away_since).min()
+    fn unserved_since(&self) -> Option<Duration> {
+        self.states.iter().find(|state| Some(state.revision) > self.served).map(|state| state.since)
     }
 
     /// When the island begins unless something happens before.
     pub(crate) fn deadline(&self) -> Option<Duration> {
-        let patience = if self.served.is_some() { self.after } else { self.after.min(FIRST) };
-        let since = self.waits_since().filter(|_| !self.is_island() && !self.states.is_empty())?;
-        Some(since.saturating_add(patience))
+        let end = |since: Option<Duration>, is_urgent: bool| {
+            Some(since?.saturating_add(if is_urgent { self.after.min(FIRST) } else { self.after }))
+        };
+        let ends = [
+            end(self.unserved_since(), self.served == self.restored),
+            end(self.away_since, self.served.is_none()),
+        ];
+        ends.into_iter().flatten().min().filter(|_| !self.is_island() && !self.states.is_empty())
     }
 
     /// True while the agent translates.

@@ -131,7 +131,7 @@ impl Uplink {
         if last_good.digest() == Some(self.ledger.digest())
             && self.served.publish(last_good, self.head, &self.ledger).is_ok()
         {
-            self.island.served_newest();
+            self.island.restored();
             tracing::info!("the last good resources are served, of revision {}", self.head);
         }
     }
@@ -231,7 +231,11 @@ impl Uplink {
         let now = self.begun.elapsed();
         self.island.reachable(self.is_watching && self.hub.as_ref().is_some_and(Hub::has_nats), now);
         match self.island.step(now) {
-            Step::Follow(revision) => self.follow(revision),
+            Step::Follow(revision) => {
+                let delta = self.watched.take();
+                self.publish(delta, revision);
+            }
+            Step::Keep(revision) => self.publish(None, revision),
             Step::Translate if self.translation.is_none() => self.go_alone().await,
             Step::Translate | Step::Wait => {}
         }
@@ -245,10 +249,11 @@ impl Uplink {
         });
     }
 
-    fn follow(&mut self, revision: Revision) {
+    /// Without a delta, only the revision moves on.
+    fn publish(&mut self, delta: Option<ClusterDelta>, revision: Revision) {
         let unchanged =
             || (self.served.revision < Some(revision)).then(|| self.served.configuration.head().clone());
-        if let Some(delta) = self.watched.take().or_else(unchanged)
+        if let Some(delta) = delta.or_else(unchanged)
             && let Err(error) = self.served.publish(delta, revision, &self.ledger)
         {
             tracing::error!("what the hub says is not served: {error}");

@@ -5,14 +5,19 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::Args;
+use clap::builder::Resettable::Reset;
 use proto::ClusterId;
 
 use super::{Form, HubAccess, LogLevel, Standalone};
 
 #[derive(Args, Debug)]
 #[command(after_help = "Examples:
-  fleetgate agent --kubernetes --cluster-name east --hub hub.example.com:18100 --join-token \"$TOKEN\"
+  fleetgate agent --cluster-name east --hub hub.example.com:18100 --join-token \"$TOKEN\"
   fleetgate agent --config ./gateways --cluster-name lab --hub 127.0.0.1:18100 --island-after 3s")]
+// Without --config it watches Kubernetes.
+#[command(mut_arg("config", |arg| arg.required_unless_present(Reset)))]
+#[command(mut_arg("kubeconfig", |arg| arg.requires(Reset).conflicts_with("config")))]
+#[command(mut_arg("context", |arg| arg.requires(Reset).conflicts_with("config")))]
 pub(crate) struct Agent {
     #[command(flatten)]
     pub(crate) member: Member,

@@ -22,6 +22,8 @@ use super::proposer::{Proposer, Refused};
 /// How long a partition is idle before the distributors are asked whether they still have it.
 const PROBE: Duration = Duration::from_secs(2);
 const RETRY: Duration = Duration::from_millis(500);
+/// A log with few events is compacted this often: old versions have an age limit.
+const CHECKPOINT: Duration = Duration::from_secs(3600);
 /// Pages of the log that are read ahead, and translated together.
 const AHEAD: usize = 16;
 
@@ -61,7 +63,8 @@ async fn follow(shared: &Shared, proposer: &mut Proposer) -> Result<Infallible, 
     let (checkpoints, state) = Checkpoints::restore(log.clone(), snapshots, options).await?;
     let (revision, epoch) = (state.revision, proposer.epoch().0);
     proposer.start_anew();
-    let mut owned = Owned { log: Arc::clone(&log), proposer, checkpoints, clusters: BTreeMap::new() };
+    let mut owned =
+        Owned { log: Arc::clone(&log), proposer, checkpoints, saved: begun, clusters: BTreeMap::new() };
     owned.take(vec![state]).await?;
     let (clusters, took) = (owned.clusters.len(), begun.elapsed());
     tracing::info!(
@@ -82,6 +85,7 @@ struct Owned<'a> {
     log: Arc<JetStreamLog>,
     proposer: &'a mut Proposer,
     checkpoints: Checkpoints,
+    saved: Instant,
     clusters: BTreeMap<ClusterId, Cluster>,
 }
 
@@ -126,7 +130,8 @@ impl Owned<'_> {
             }
         }
         self.propose(deltas, retired).await?;
-        if self.checkpoints.is_due(revision) {
+        if self.checkpoints.is_due(revision) || self.saved.elapsed() > CHECKPOINT {
+            self.saved = Instant::now();
             let state = self.clusters.iter().flat_map(|(name, cluster)| {
                 cluster
                     .objects()
@@ -184,7 +189,14 @@ struct Share {
 #[async_trait]
 impl History for Share {
     async fn state(&self, revision: Revision) -> Result<Vec<Event>, store::Error> {
-        Ok(objects(self.log.state_of(&self.cluster, revision).await?))
+        let state = match self.log.state_of(&self.cluster, revision).await {
+            // NATS has forgotten it meanwhile. The events that follow lead to the newer state all the same.
+            Err(store::Error::Compacted { .. }) => {
+                self.log.state_of(&self.cluster, self.log.head().await?).await
+            }
+            state => state,
+        };
+        state.map(objects)
     }
 
     async fn versions(&self, key: &ResourceKey) -> Result<Vec<Event>, store::Error> {

@@ -84,7 +84,7 @@ impl Answer {
                 "raise `max_file_store` of the servers, or lower the size limit of the streams"
             }
             code::NO_PEERS | code::NOT_CLUSTERED | code::NO_RESOURCES => {
-                "too few servers can take it: add servers, or ask for fewer replicas"
+                "too few servers can take it: add servers, or ask for fewer replicas with --nats-replicas"
             }
             code::NOT_FOR_ACCOUNT => "enable JetStream for this account",
             code::INVALID_CONFIG | code::SUBJECTS_OVERLAP => "give the fleet a NATS account of its own",

@@ -37,7 +37,7 @@ pub(super) async fn check(client: &Client, settings: &Settings) -> Result<(), Er
     }
     if settings.replicas > 1 && server.cluster.is_none() {
         return Err(unsuitable(format!(
-            "server {name} is in no cluster: add servers, or ask for fewer replicas"
+            "server {name} is in no cluster: add servers, or ask for fewer replicas with --nats-replicas"
         )));
     }
     match &settings.system {

@@ -3,7 +3,7 @@ use std::time::Duration;
 use proto::{ContentHash, Revision};
 
 use super::Island;
-use super::Step::{self, Follow, Translate, Wait};
+use super::Step::{self, Follow, Keep, Translate, Wait};
 
 /// An island with a clock; digests are letters.
 struct Scene {
@@ -86,6 +86,17 @@ fn nothing_is_translated_before_the_listing_and_proxies_wait_little_after_it() {
     assert_eq!([scene.pass(60_000), scene.log('a')], [Wait, Translate]);
     let mut scene = Scene::fresh();
     assert_eq!([scene.reach(true), scene.log('a'), scene.pass(1000)], [Wait, Wait, Translate]);
+}
+
+#[test]
+fn an_agent_that_restarts_without_the_hub_serves_its_listing_soon() {
+    for (listing, steps) in [('a', [Keep(Revision(2)), Wait]), ('b', [Wait, Translate])] {
+        let mut scene = Scene::fresh();
+        scene.log('a');
+        scene.island.restored();
+        assert_eq!(scene.pass(3000), Wait);
+        assert_eq!([scene.log(listing), scene.pass(1000)], steps);
+    }
 }
 
 #[test]

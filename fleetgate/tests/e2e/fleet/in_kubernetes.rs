@@ -22,7 +22,7 @@ fn a_cluster_gets_the_same_bytes_from_a_fleet_as_alone() {
 /// A replica with a fresh state. The proxy knows the one whose number is 0.
 fn agent(dir: &Path, flags: &[String], number: u16) -> Program {
     let mut command = Command::new(env!("CARGO_BIN_EXE_fleetgate"));
-    command.args(["agent", "--kubernetes", "--xds-service=127.0.0.1:18000", NO_ISLAND]).args(flags);
+    command.args(["agent", "--xds-service=127.0.0.1:18000", NO_ISLAND]).args(flags);
     for (flag, port) in [("xds-listen", 18000), ("admin", ADMIN), ("health", 8081), ("replica-listen", 18005)]
     {
         command.arg(format!("--{flag}=127.0.0.1:{}", port + number));

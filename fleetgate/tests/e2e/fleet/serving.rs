@@ -160,6 +160,26 @@ async fn what_is_not_of_this_fleet_is_refused_with_a_remedy() {
     }
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn an_object_that_is_too_large_for_nats_is_told_and_makes_an_island_until_it_goes() {
+    let Some(fleet) = Fleet::start(SMALL) else { return };
+    let agent = fleet.join("east", &["--island-after=1s"]).await;
+    let mut scene = Scene::on(&agent, "shop");
+    let _backend = scene.backend("v1").await;
+    let header = |number| format!("{{name: h{number}, value: {}}}", "v".repeat(4090));
+    let headers = Vec::from_iter((0..16).map(header)).join(",");
+    let rule = format!(
+        "- filters: [{{type: RequestHeaderModifier, requestHeaderModifier: {{set: [{headers}]}}}}]\n"
+    );
+    scene.write_file("-large", &scene.route_for("large", "[large]", &rule.repeat(16)));
+    says(|| agent.log(), "HTTPRoute shop/large: the event log refuses it").await;
+    scene.apply_rules(TO_V1).await;
+    is_island(&agent, true).await;
+    scene.remove_file("-large");
+    is_island(&agent, false).await;
+    fleet.has_directory("east", &agent).await;
+}
+
 async fn says(log: impl Fn() -> String, words: &str) {
     until(words, async || log().contains(words).then_some(()).ok_or_else(&log)).await;
 }

@@ -1,7 +1,7 @@
 //! Faults of a fleet, under traffic and while objects change: `cargo xtask chaos`.
 //!
 //! Each ends alike: no request has failed, every route that was ever written is served, and each distributor has what
-//! a translation from scratch gives. Cluster `west` never becomes an island, so that none hides a fault of the hub.
+//! a translation from scratch gives. Cluster `west` is an island only as it starts, so that none hides a fault of the hub.
 
 mod disks;
 mod islands;
