@@ -10,6 +10,7 @@ use tokio::net::TcpListener;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 
+use crate::bootstrap::Distributors;
 use crate::events::Reporter;
 use crate::finalizer::InUse;
 use crate::installation::{Claim, Installation, claim};
@@ -49,6 +50,8 @@ pub struct Work {
     pub proxy_image: String,
     /// Host and port by which proxies find the xDS server.
     pub xds: (String, u16),
+    /// With `--direct`: where else they ask.
+    pub distributors: Option<Distributors>,
 }
 
 impl Agent {
@@ -81,6 +84,12 @@ impl Agent {
     /// A connection to the API server.
     pub fn client(&self) -> Client {
         self.client.clone()
+    }
+
+    /// Gives the authority of the proxies as it is at each call.
+    pub fn authority(&self) -> impl Fn() -> Arc<identity::Authority> + use<> {
+        let authorities = self.authorities.clone();
+        move || Arc::clone(&authorities.borrow().0)
     }
 
     /// What the xDS server that proxies call `host` accepts connections with; renewed in time.
@@ -136,6 +145,7 @@ impl Agent {
             settings: Settings {
                 cluster: cluster.clone(),
                 image: work.proxy_image,
+                distributors: work.distributors,
                 xds_host,
                 xds_port,
                 field_manager: self.installation.field_manager(),

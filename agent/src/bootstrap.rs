@@ -1,5 +1,7 @@
 //! The bootstrap of an Envoy 1.40 that serves one Gateway.
 
+mod direct;
+
 use std::net::SocketAddr;
 use std::path::Path;
 
@@ -7,8 +9,9 @@ use lookup::{METADATA_KEY, MODULE_VERSION};
 use serde_json::{Value, json};
 
 use crate::pki::Issued;
+pub use direct::Distributors;
 
-/// Name of the cluster that leads to fleetgate.
+/// Name of the cluster that leads to fleetgate; `translate` names it for SDS.
 const XDS_CLUSTER: &str = "xds_cluster";
 /// Name of the secret with the token: Envoy shows no secret in what it dumps, but it does show a stream's metadata.
 const XDS_TOKEN: &str = "xds_token";

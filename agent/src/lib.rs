@@ -45,7 +45,7 @@ pub use agent::{Agent, Work};
 pub use classes::Classes;
 pub use finalizer::InUse;
 pub use installation::{CONTROLLER, Installation, controller_name};
-pub use pki::{AUTHORITY, ByCertificate, Issued, issue};
+pub use pki::{AUTHORITY, ByCertificate, Issued, issue, proxy_certificate};
 pub use proxies::is_system;
 pub use relay::Relay;
 pub use replicas::Peers;

@@ -22,7 +22,7 @@ pub struct Relay {
     /// The status of every object and proxy.
     pub statuses: Arc<Statuses>,
     /// How long proxies keep what they have of a Gateway that moved to another controller.
-    hold: Duration,
+    pub hold: Duration,
     held: Arc<Mutex<Held>>,
 }
 

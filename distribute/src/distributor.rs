@@ -6,7 +6,7 @@ use std::{
     time::Duration,
 };
 
-use proto::{Base, Delta, Feedback, Kind, Partition, Put, Report, ResourceKey, XdsKey};
+use proto::{Base, Delta, Feedback, Kind, Partition, Put, Report, ResourceKey, Revision, XdsKey};
 use rustc_hash::{FxHashMap, FxHashSet};
 use tokio::sync::{Notify, mpsc};
 
@@ -78,6 +78,7 @@ pub(crate) struct Inner {
     pub(crate) feedback: mpsc::UnboundedSender<Feedback>,
     pub(crate) proxies: Mutex<Proxies>,
     pub(crate) peers: Peers,
+    pub(crate) hand_off: Notify,
     scopes: Mutex<FxHashMap<ResourceKey, Arc<Shared>>>,
     positions: Mutex<Positions>,
 }
@@ -143,6 +144,7 @@ impl Distributor {
     ) -> Self {
         let inner = Inner {
             peers: Peers::new(&options),
+            hand_off: Notify::new(),
             options,
             keys,
             feedback,
@@ -206,6 +208,21 @@ impl Distributor {
             self.spread(key, &shared, effect, mark);
         }
         Ok(())
+    }
+
+    /// What a Gateway has counts as this revision, too: its proxies are told as having ACKed it once they have all.
+    pub fn advance(&self, gateway: &ResourceKey, revision: Revision) {
+        let Some(shared) = lock(&self.inner.scopes).get(gateway).cloned() else { return };
+        let mut scope = lock(&shared.scope);
+        if scope.is_complete() && scope.revision < revision {
+            scope.revision = revision;
+            shared.deliver(&[]);
+        }
+    }
+
+    /// Ends the ADS streams of proxies that say [`crate::DIRECT`]: they try their next server.
+    pub fn hand_off(&self) {
+        self.inner.hand_off.notify_waiters();
     }
 
     fn of_partition(&self, partition: Partition) -> Vec<(ResourceKey, Arc<Shared>)> {

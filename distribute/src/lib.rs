@@ -38,6 +38,6 @@ pub use auth::{Authenticate, Peer, PrivateKeys};
 pub use distributor::{Distributor, Options};
 pub use positions::Unfit;
 pub use resource::ResourceType;
-pub use server::Listener;
 pub use server::gate::{Gate, KnownStream, Origin, Seat, Unwelcome, origin};
+pub use server::{DIRECT, Listener, STREAMS};
 pub use tables::{WholeTable, whole_tables};

@@ -17,19 +17,24 @@ use std::{convert::Infallible, future::Future, sync::Arc};
 
 use hyper::body::Incoming;
 use tokio::{
-    net::{TcpListener, UnixListener},
+    net::{TcpListener, TcpStream, UnixListener},
     runtime::{Handle, RuntimeFlavor},
-    sync::watch,
+    sync::{mpsc, watch},
     task::block_in_place,
 };
-use tokio_rustls::rustls::ServerConfig;
+use tokio_rustls::{rustls::ServerConfig, server::TlsStream};
 use tonic::Status;
 
+pub use self::connections::STREAMS;
 pub(crate) use self::peers::Peers;
 use self::{answer::Answer, gate::Seat};
 use crate::{auth::Authenticate, distributor::Distributor};
 
 const DELTA_ADS: &str = "/envoy.service.discovery.v3.AggregatedDiscoveryService/DeltaAggregatedResources";
+/// For proxies that have the rest from elsewhere.
+const DELTA_SDS: &str = "/envoy.service.secret.v3.SecretDiscoveryService/DeltaSecrets";
+/// Key in `node.metadata` by which a proxy says that it knows other servers, see [`Distributor::hand_off`].
+pub const DIRECT: &str = "fleetgate.dev/direct";
 
 /// Where proxies connect.
 #[derive(Debug)]
@@ -40,6 +45,8 @@ pub enum Listener {
     Tls(TcpListener, watch::Receiver<Arc<ServerConfig>>),
     /// A Unix socket.
     Unix(UnixListener),
+    /// Connections whose mutual TLS somebody else has completed.
+    Admitted(mpsc::Receiver<TlsStream<TcpStream>>),
 }
 
 impl Distributor {
@@ -94,7 +101,7 @@ impl Ads {
         caller: Caller,
         request: http::Request<Incoming>,
     ) -> Result<http::Response<Answer>, Infallible> {
-        if request.uri().path() != DELTA_ADS {
+        if ![DELTA_ADS, DELTA_SDS].contains(&request.uri().path()) {
             let status = Status::unimplemented(format!(
                 "{} is not served: use delta ADS, that is api_type DELTA_GRPC in ads_config and ads: {{}} in every config source",
                 request.uri().path()

@@ -11,6 +11,7 @@ mod hub;
 mod issuer;
 mod nats;
 mod principal;
+mod server_key;
 pub mod tls;
 
 pub use authority::{Authority, Issued};
@@ -23,3 +24,4 @@ pub use hub::{Hub, PARTS};
 pub use issuer::{Applicant, Issuer, PublicKeys};
 pub use nats::Subjects;
 pub use principal::{Principal, cluster_name};
+pub use server_key::ServerKey;

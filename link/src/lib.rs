@@ -10,6 +10,7 @@
 
 mod configuration;
 mod delta;
+pub mod direct;
 mod heartbeat;
 mod ledger;
 mod settings;

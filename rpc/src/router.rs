@@ -8,6 +8,8 @@ use futures_util::future::{BoxFuture, ready};
 use futures_util::{FutureExt, Stream, TryFutureExt};
 use hyper::body::Incoming;
 use identity::{KeyId, Principal};
+use tokio::net::TcpStream;
+use tokio_rustls::StartHandshake;
 use tonic::server::Grpc;
 use tonic::{Request, Response, Status, Streaming};
 use tonic_prost::ProstCodec;
@@ -18,6 +20,8 @@ use crate::limits::Limits;
 
 type Call = http::Request<Incoming>;
 type Answer = BoxFuture<'static, http::Response<tonic::body::Body>>;
+type Admission = BoxFuture<'static, std::io::Result<()>>;
+type Host = Arc<dyn Fn(StartHandshake<TcpStream>) -> Admission + Send + Sync>;
 type Method = Arc<dyn Fn(Option<&Caller>, Call) -> Answer + Send + Sync>;
 
 /// Who calls, by the verified certificate of the connection.
@@ -33,7 +37,10 @@ pub struct Caller {
 
 /// The methods of a server. Who may call one is checked before a byte of the request is read.
 #[derive(Clone, Default)]
-pub struct Router(HashMap<&'static str, Method>);
+pub struct Router {
+    methods: HashMap<&'static str, Method>,
+    guests: Option<(&'static str, Host)>,
+}
 
 impl Router {
     /// One without methods.
@@ -102,8 +109,24 @@ impl Router {
             });
             async move { grpc::<Req, Resp>(None).unary(service, call).await }.boxed()
         };
-        self.0.insert(path, Arc::new(method));
+        self.methods.insert(path, Arc::new(method));
         self
+    }
+
+    /// Leaves connections whose TLS server name ends with `domain` to `host`, before the handshake. They reach no
+    /// method, and count as unknown until `host` is done.
+    #[must_use]
+    pub fn guests(
+        self,
+        domain: &'static str,
+        host: impl Fn(StartHandshake<TcpStream>) -> Admission + Send + Sync + 'static,
+    ) -> Router {
+        Router { guests: Some((domain, Arc::new(host))), ..self }
+    }
+
+    pub(crate) fn host_of(&self, hello: &StartHandshake<TcpStream>) -> Option<&Host> {
+        let (domain, host) = self.guests.as_ref()?;
+        hello.client_hello().server_name()?.ends_with(domain).then_some(host)
     }
 
     fn guarded(
@@ -119,12 +142,12 @@ impl Router {
             ))),
             None => refuse(Status::unauthenticated(format!("{path} needs a certificate of this fleet"))),
         };
-        self.0.insert(path, Arc::new(method));
+        self.methods.insert(path, Arc::new(method));
         self
     }
 
     pub(crate) fn answer(&self, caller: Option<&Caller>, call: Call) -> Answer {
-        match self.0.get(call.uri().path()) {
+        match self.methods.get(call.uri().path()) {
             Some(method) => method(caller, call),
             None => {
                 refuse(Status::unimplemented("this distributor has no such method: upgrade the hub first"))

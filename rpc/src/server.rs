@@ -13,7 +13,7 @@ use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use identity::{Credentials, KeyId, Principal};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::task::JoinSet;
-use tokio_rustls::TlsAcceptor;
+use tokio_rustls::LazyConfigAcceptor;
 
 use crate::limits::{HEADERS, KEEPALIVE, KEEPALIVE_PATIENCE, Limits, UNKNOWN, UNKNOWN_PATIENCE};
 use crate::{Caller, Router};
@@ -69,7 +69,11 @@ async fn exchange(
 ) -> io::Result<()> {
     stream.set_nodelay(true)?;
     let address = stream.peer_addr()?;
-    let stream = TlsAcceptor::from(credentials.server_tls()).accept(stream).await?;
+    let hello = LazyConfigAcceptor::new(rustls::server::Acceptor::default(), stream).await?;
+    if let Some(host) = router.host_of(&hello) {
+        return host(hello).await;
+    }
+    let stream = hello.into_stream(credentials.server_tls()).await?;
     let caller = stream.get_ref().1.peer_certificates().and_then(<[_]>::first).and_then(|leaf| {
         Some(Caller {
             principal: Principal::of(leaf, credentials.fleet())?,

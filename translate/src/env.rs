@@ -25,6 +25,8 @@ pub struct Env {
     pub controller_name: ArcStr,
     /// Where the proxies are.
     pub placement: Placement,
+    /// Proxies may have their ADS with the hub of a fleet, which has no private keys: they ask the agent for those.
+    pub direct: bool,
 }
 
 impl Env {
@@ -39,6 +41,7 @@ impl Default for Env {
         Env {
             controller_name: literal!("fleetgate.dev/gateway"),
             placement: Placement::Local { address: literal!("127.0.0.1") },
+            direct: false,
         }
     }
 }

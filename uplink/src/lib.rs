@@ -12,6 +12,7 @@
 //! Inside an agent, keys are `local` and revisions are those of its own log, as in `standalone`. See
 //! `docs/adr/0032-digests-and-islands.md`.
 
+mod direct;
 mod heartbeat;
 mod island;
 mod last_good;
@@ -21,6 +22,7 @@ mod served;
 mod uplink;
 mod watch;
 
+pub use direct::Direct;
 pub use uplink::{Hub, Options, Uplink};
 
 /// 1 while the agent translates its cluster itself.

@@ -7,6 +7,7 @@ use link::{ClusterDelta, Configuration, Ledger};
 use proto::{Base, Delta, DeltaError, FencingEpoch, LogId, Partition, Revision};
 use shard::Outputs;
 
+use crate::direct::Approvals;
 use crate::last_good::LastGood;
 
 /// The way to the relay.
@@ -18,13 +19,14 @@ pub(crate) struct Served {
     /// Before the relay has anything: what the disk has.
     pub(crate) configuration: Configuration,
     last_good: LastGood,
+    pub(crate) approvals: Approvals,
 }
 
 impl Served {
     /// With the last good resources of this directory, which are not served yet.
     pub(crate) fn open(dir: &Path, log: LogId, outputs: Arc<dyn Outputs>) -> Served {
         let (last_good, configuration) = LastGood::open(dir);
-        Served { outputs, log, revision: None, configuration, last_good }
+        Served { outputs, log, revision: None, configuration, last_good, approvals: Approvals::default() }
     }
 
     /// Serves a delta as a revision of the local log. The first is one on nothing.
@@ -46,7 +48,9 @@ impl Served {
             base: self.revision.map_or(Base::Nothing, Base::At),
             ..difference.as_ref().filter(|_| self.revision.is_some()).unwrap_or(&delta).decoded()?
         };
-        self.outputs.publish(&told, &shard::moved(&told, |key| ledger.revision_of(key).is_some()));
+        let moved = shard::moved(&told, |key| ledger.revision_of(key).is_some());
+        self.outputs.publish(&told, &moved);
+        self.approvals.served(&told, delta.digest(), &moved);
         self.revision = Some(revision);
         let increment = difference.unwrap_or(delta);
         self.configuration.apply(&increment);

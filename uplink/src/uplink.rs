@@ -14,6 +14,7 @@ use tokio::sync::{broadcast, mpsc, watch};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
+use crate::direct::{self, Delegator, Direct};
 use crate::island::{Island, Step};
 use crate::publisher::Publisher;
 use crate::served::Served;
@@ -134,6 +135,23 @@ impl Uplink {
             self.island.restored();
             tracing::info!("the last good resources are served, of revision {}", self.head);
         }
+    }
+
+    /// Has the distributors serve the proxies once the cluster has `joined`. Takes the feedback of the relay, and gives
+    /// that of all servers, for [`Uplink::run`].
+    pub fn delegate(
+        &mut self,
+        direct: Direct,
+        joined: impl Future<Output = Hub> + Send + 'static,
+        relay: mpsc::UnboundedReceiver<Feedback>,
+    ) -> mpsc::UnboundedReceiver<Feedback> {
+        let ((heard, distributors), (merged, feedback)) =
+            (mpsc::unbounded_channel(), mpsc::unbounded_channel());
+        let (standing, approvals) = (self.standing.subscribe(), self.served.approvals.clone());
+        self.tasks.spawn(direct::merge(relay, distributors, merged));
+        self.tasks
+            .spawn(async { Delegator { hub: joined.await, direct, standing, approvals, heard }.run().await });
+        feedback
     }
 
     /// Runs until nobody sends batches any more. The cluster is an island until `joined` resolves. `seen` gives the

@@ -1,18 +1,19 @@
 //! The authority that signs them.
 
+use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
 pub use identity::Issued;
 use proto::{ClusterId, ResourceKey};
 use rcgen::{CertificateParams, ExtendedKeyUsagePurpose, SanType};
 
-use super::identity::{replica_id, replica_name, spiffe_id};
+use super::identity::{replica_id, replica_name};
 
 /// How long what it signs is valid.
 pub(crate) const LEAF: Duration = Duration::from_secs(30 * 24 * 60 * 60);
 
 /// The authority of the proxies and replicas of one cluster.
-pub(crate) struct Authority(identity::Authority);
+pub(crate) struct Authority(pub(crate) Arc<identity::Authority>);
 
 impl Authority {
     /// A new one; its certificate and key, PEM.
@@ -28,7 +29,7 @@ impl Authority {
     /// # Errors
     /// If it is not PEM, or the key is of a kind that cannot sign here.
     pub(crate) fn open(certificate: &str, key: &str, trusted: &str) -> anyhow::Result<Authority> {
-        Ok(Authority(identity::Authority::open(certificate, key, trusted)?))
+        Ok(Authority(identity::Authority::open(certificate, key, trusted)?.into()))
     }
 
     /// The certificate of the one that signs, PEM.
@@ -46,10 +47,7 @@ impl Authority {
     /// # Errors
     /// If a name has a form that no certificate takes.
     pub(crate) fn proxy(&self, gateway: &ResourceKey, now: SystemTime) -> anyhow::Result<Issued> {
-        let mut params = CertificateParams::default();
-        params.subject_alt_names = vec![SanType::URI(spiffe_id(gateway).try_into()?)];
-        params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ClientAuth];
-        self.sign("fleetgate proxy", params, now)
+        super::proxy_certificate(&self.0, gateway, now..now + LEAF)
     }
 
     /// The server's certificate, for the names by which proxies call it.
@@ -88,8 +86,9 @@ mod tests {
 
     use x509_parser::prelude::{FromDer, X509Certificate};
 
-    use super::{Authority, spiffe_id};
+    use super::Authority;
     use crate::pki::gateway_of;
+    use crate::pki::identity::spiffe_id;
 
     fn leaf(pem: &str) -> CertificateDer<'static> {
         CertificateDer::pem_slice_iter(pem.as_bytes()).next().unwrap().unwrap()

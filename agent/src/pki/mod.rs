@@ -2,6 +2,7 @@
 
 mod authority;
 mod identity;
+mod proxy;
 mod replica;
 mod secret;
 mod tls;
@@ -10,6 +11,7 @@ pub use authority::Issued;
 pub(crate) use authority::{Authority, LEAF};
 pub use identity::ByCertificate;
 pub(crate) use identity::gateway_of;
+pub use proxy::proxy_certificate;
 pub(crate) use replica::{ReplicaTls, Sides};
 pub(crate) use secret::open as open_authority;
 pub use secret::{NAME as AUTHORITY, issue};

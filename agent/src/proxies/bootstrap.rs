@@ -31,13 +31,16 @@ pub(super) fn files(
     vec![
         ("envoy.yaml", envoy(gateway, settings, parameters)),
         ("xds-certificate.yaml", sds("xds_certificate", "tls_certificate", certificate())),
-        ("xds-authority.yaml", sds("xds_authority", "validation_context", authority(&settings.xds_host))),
+        ("xds-authority.yaml", sds("xds_authority", "validation_context", authority(settings))),
     ]
 }
 
 fn envoy(gateway: &ResourceKey, settings: &Settings, parameters: &Parameters) -> Value {
     let xds = Xds::Files { host: &settings.xds_host, port: settings.xds_port, dir: CONFIG_DIR };
     let mut made = bootstrap(&gateway.name_in_fleet(), xds, Module::Elsewhere);
+    if let Some(distributors) = &settings.distributors {
+        distributors.add_to_pod(&mut made, (&settings.xds_host, settings.xds_port), CONFIG_DIR);
+    }
     // The pod's name is the node's id, and comes from the command line.
     if let Some(node) = made["node"].as_object_mut() {
         node.remove("id");
@@ -168,10 +171,48 @@ fn certificate() -> Value {
     })
 }
 
-fn authority(host: &str) -> Value {
+fn authority(settings: &Settings) -> Value {
+    let hub = settings.distributors.iter().map(|distributors| &distributors.server_name);
+    let names: Vec<Value> =
+        hub.chain([&settings.xds_host]).map(|host| server_names(host)[0].take()).collect();
     json!({
         "trusted_ca": {"filename": format!("{IDENTITY_DIR}/ca.crt")},
         "watched_directory": {"path": IDENTITY_DIR},
-        "match_typed_subject_alt_names": server_names(host),
+        "match_typed_subject_alt_names": names,
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::SystemTime;
+
+    use proto::{Kind, ResourceKey};
+
+    use super::{CONFIG_DIR, IDENTITY_DIR, Parameters, Settings, files};
+    use crate::bootstrap::Distributors;
+    use crate::pki::Authority;
+
+    #[test]
+    fn envoy_takes_the_bootstrap_of_a_direct_pod() {
+        let Some(envoy) = needs::envoy() else { return };
+        let (dir, gateway) = (tempfile::tempdir().unwrap(), ResourceKey::local(Kind::GATEWAY, "a", "b"));
+        let (certificate, key) = Authority::make(SystemTime::now()).unwrap();
+        let hub = Distributors {
+            addresses: vec![("192.0.2.1".to_owned(), 2)],
+            server_name: "east.test".to_owned(),
+        };
+        let settings = Settings { distributors: Some(hub), ..Settings::of("envoy", "relay.test", 1) };
+        let files = files(&gateway, &settings, &Parameters::default());
+        assert!(files[0].1.to_string().contains("192.0.2.1"));
+        assert!(["east.test", "relay.test"].iter().all(|name| files[2].1.to_string().contains(name)));
+        let identity = [("tls.crt", certificate.clone()), ("ca.crt", certificate), ("tls.key", key)];
+        let here = dir.path().to_str().unwrap();
+        for (name, text) in files.iter().map(|(name, json)| (*name, json.to_string())).chain(identity) {
+            std::fs::write(dir.path().join(name), text.replace(CONFIG_DIR, here).replace(IDENTITY_DIR, here))
+                .unwrap();
+        }
+        let flags = ["--mode", "validate", "--service-node", "pod", "-c", &format!("{here}/envoy.yaml")];
+        let said = std::process::Command::new(envoy).args(flags).output().unwrap();
+        assert!(said.status.success(), "{}", String::from_utf8_lossy(&said.stderr));
+    }
 }

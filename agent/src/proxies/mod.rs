@@ -49,6 +49,8 @@ pub(crate) struct Settings {
     pub(crate) xds_host: String,
     /// Its port.
     pub(crate) xds_port: u16,
+    /// With `--direct`: where else they ask.
+    pub(crate) distributors: Option<crate::bootstrap::Distributors>,
     /// Who applies our fields (`metadata.managedFields`).
     pub(crate) field_manager: String,
     /// Value of the label that tells our objects from those of other installations, if there is one.
@@ -62,6 +64,7 @@ impl Settings {
         Settings {
             cluster: ClusterId::LOCAL,
             image: image.to_owned(),
+            distributors: None,
             xds_host: xds_host.to_owned(),
             xds_port,
             field_manager: crate::installation::CONTROLLER.to_owned(),

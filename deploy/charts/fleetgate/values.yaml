@@ -12,6 +12,8 @@ hub:
   url: ""
   # How long the hub may be away or behind before the agent translates for itself.
   islandAfter: 10s
+  # Proxies take their configuration from the distributors at that address, and only certificates from the agent.
+  direct: false
 join:
   # What `fleetgate cluster join NAME` prints; needed until the cluster has joined.
   token: ""

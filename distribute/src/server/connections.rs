@@ -10,7 +10,7 @@ use tokio::{
     task::JoinSet,
     time::{Instant, sleep, timeout},
 };
-use tokio_rustls::TlsAcceptor;
+use tokio_rustls::{TlsAcceptor, server::TlsStream};
 
 use super::{
     Ads, Caller, Listener,
@@ -20,8 +20,8 @@ use super::{
 };
 use crate::metrics;
 
-/// Streams of one connection: an Envoy opens one.
-const STREAMS: u32 = 8;
+/// Streams of one connection: an Envoy opens one for ADS, or one for each secret.
+pub const STREAMS: u32 = 8;
 /// Bytes that a peer may send on a connection before they are read.
 const WINDOW: u32 = (64 << 10) - 1;
 const FRAME: u32 = 16 << 10;
@@ -42,10 +42,11 @@ enum Accepted {
     Plain(TcpStream),
     Tls(TcpStream, TlsAcceptor),
     Unix(tokio::net::UnixStream),
+    Admitted(Box<TlsStream<TcpStream>>),
 }
 
 /// Serves connections until the server is to stop; then ends them within about [`GRACE`].
-pub(super) async fn serve(listener: Listener, ads: Ads) {
+pub(super) async fn serve(mut listener: Listener, ads: Ads) {
     let gate = Gate::new(ads.distributor.inner.options.max_unknown_connections, metrics::UNKNOWN);
     let mut connections = JoinSet::new();
     let mut told: Option<Instant> = None;
@@ -55,7 +56,7 @@ pub(super) async fn serve(listener: Listener, ads: Ads) {
             () = &mut stopping => break,
             // Takes those that have ended out of the set.
             Some(_) = connections.join_next() => continue,
-            accepted = accept(&listener) => accepted,
+            accepted = accept(&mut listener) => accepted,
         };
         match accepted {
             Ok((accepted, origin)) => {
@@ -79,7 +80,7 @@ pub(super) async fn serve(listener: Listener, ads: Ads) {
     let _ = timeout(GRACE, async { while connections.join_next().await.is_some() {} }).await;
 }
 
-async fn accept(listener: &Listener) -> io::Result<(Accepted, Origin)> {
+async fn accept(listener: &mut Listener) -> io::Result<(Accepted, Origin)> {
     let tcp = |(stream, address): (TcpStream, SocketAddr)| {
         stream.set_nodelay(true)?;
         io::Result::Ok((stream, origin(address)))
@@ -94,6 +95,11 @@ async fn accept(listener: &Listener) -> io::Result<(Accepted, Origin)> {
             // A new configuration counts for connections that come after it.
             let acceptor = TlsAcceptor::from(Arc::clone(&config.borrow()));
             (Accepted::Tls(stream, acceptor), origin)
+        }
+        Listener::Admitted(connections) => {
+            let Some(stream) = connections.recv().await else { return std::future::pending().await };
+            let origin = stream.get_ref().0.peer_addr().ok().and_then(origin);
+            (Accepted::Admitted(Box::new(stream)), origin)
         }
         Listener::Unix(socket) => (Accepted::Unix(socket.accept().await?.0), None),
     })
@@ -120,18 +126,21 @@ async fn served(accepted: Accepted, seat: Arc<Seat>, ads: Ads) {
     match accepted {
         Accepted::Plain(stream) => exchange(stream, Caller { seat, certificate: None }, ads).await,
         Accepted::Unix(stream) => exchange(stream, Caller { seat, certificate: None }, ads).await,
+        Accepted::Admitted(stream) => certified(*stream, seat, ads).await,
         Accepted::Tls(stream, acceptor) => match acceptor.accept(stream).await {
-            Ok(stream) => {
-                let chain = stream.get_ref().1.peer_certificates();
-                let certificate = chain.and_then(|chain| chain.first()).map(|leaf| leaf.as_ref().into());
-                exchange(stream, Caller { seat, certificate }, ads).await;
-            }
+            Ok(stream) => certified(stream, seat, ads).await,
             Err(error) => {
                 metrics::refused("handshake");
                 tracing::debug!("an xDS connection is refused: {error}");
             }
         },
     }
+}
+
+fn certified(stream: TlsStream<TcpStream>, seat: Arc<Seat>, ads: Ads) -> impl Future<Output = ()> {
+    let chain = stream.get_ref().1.peer_certificates();
+    let certificate = chain.and_then(|chain| chain.first()).map(|leaf| leaf.as_ref().into());
+    exchange(stream, Caller { seat, certificate }, ads)
 }
 
 async fn exchange<S: AsyncRead + AsyncWrite + Unpin + Send + 'static>(stream: S, caller: Caller, ads: Ads) {

@@ -43,6 +43,7 @@ pub(super) async fn open(
     let options = ads.distributor.inner.options;
     let slot = Slot::take(&ads.distributor, &scope)?;
     let known = caller.seat.known();
+    let is_ads = request.uri().path() == super::DELTA_ADS;
     let mut requests = Requests::new(request.into_body(), slot, options);
     let first = tokio::select! {
         first = requests.next() => first?,
@@ -61,6 +62,8 @@ pub(super) async fn open(
     let proxy = Proxy {
         inbox: shared.register(),
         id: node.id.clone(),
+        is_ads,
+        is_direct: node.metadata.as_ref().is_some_and(|metadata| metadata.fields.contains_key(super::DIRECT)),
         filters,
         distributor: ads.distributor,
         scope,
@@ -76,6 +79,9 @@ pub(super) async fn open(
 
 struct Proxy {
     id: String,
+    /// By a stream of secrets alone no proxy counts as connected.
+    is_ads: bool,
+    is_direct: bool,
     /// Of the module.
     filters: Vec<&'static str>,
     scope: ResourceKey,
@@ -93,19 +99,22 @@ impl Proxy {
     async fn run(mut self, first: DeltaDiscoveryRequest, requests: Requests, stopped: watch::Receiver<bool>) {
         let (distributor, scope, proxy) = (self.distributor.clone(), self.scope.clone(), self.id.clone());
         let filters = std::mem::take(&mut self.filters);
-        if lock(&distributor.inner.proxies).opened(&scope, &proxy) {
+        if self.is_ads && lock(&distributor.inner.proxies).opened(&scope, &proxy) {
             distributor.tell(Feedback::Connected { proxy: proxy.clone(), scope: scope.clone(), filters });
         }
         // Waiting for a proxy that does not read is cut short, too; then there is no room for the status.
         let end = tokio::select! {
             end = self.talk(first, requests) => end,
             () = wait(stopped) => Err(stopping()),
+            () = distributor.inner.hand_off.notified(), if self.is_ads && self.is_direct => {
+                Err(Status::unavailable("the distributors of the fleet serve this proxy: reconnect"))
+            }
         };
         if let Err(status) = end {
             let _ = self.responses.try_send(Err(status));
         }
         self.close();
-        if lock(&distributor.inner.proxies).closed(&scope, &proxy) {
+        if self.is_ads && lock(&distributor.inner.proxies).closed(&scope, &proxy) {
             distributor.tell(Feedback::Disconnected { proxy, scope });
         }
     }

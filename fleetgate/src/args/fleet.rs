@@ -4,6 +4,7 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use agent::bootstrap::Distributors;
 use clap::Args;
 use clap::builder::Resettable::Reset;
 use proto::ClusterId;
@@ -43,6 +44,32 @@ pub(crate) struct Member {
     /// How long the hub may be away or behind before the agent translates its cluster itself
     #[arg(long, value_name = "TIME", env = "FLEETGATE_ISLAND_AFTER", default_value = "10s", value_parser = time)]
     pub(crate) island_after: Duration,
+    /// Managed proxies take their configuration from the distributors, and only certificates from the agent
+    #[arg(long, env = "FLEETGATE_DIRECT")]
+    pub(crate) direct: bool,
+    /// Where proxies reach the distributors with --direct, HOST:PORT each [default: as --hub]
+    #[arg(long, value_name = "ADDR", env = "FLEETGATE_HUB_XDS", value_delimiter = ',', requires = "direct")]
+    pub(crate) hub_xds: Vec<String>,
+}
+
+impl Member {
+    /// Where proxies ask beside the agent; `None` without `--direct`.
+    pub(crate) fn distributors(&self) -> Option<anyhow::Result<Distributors>> {
+        let (flag, given) =
+            if self.hub_xds.is_empty() { ("--hub", &self.hub) } else { ("--hub-xds", &self.hub_xds) };
+        let address = |given: &String| {
+            let parts = given.trim_start_matches("https://").trim_end_matches('/').rsplit_once(':');
+            let parts = parts.and_then(|(host, port)| {
+                Some((host.trim_matches(['[', ']']).to_owned(), port.parse().ok()?))
+            });
+            parts
+                .filter(|(host, _)| !host.is_empty())
+                .ok_or_else(|| anyhow::anyhow!("{flag} {given}: write HOST:PORT"))
+        };
+        let addresses: anyhow::Result<_> = given.iter().map(address).collect();
+        let server_name = link::direct::server_name(&self.cluster_name);
+        self.direct.then(|| Ok(Distributors { addresses: addresses?, server_name }))
+    }
 }
 
 /// What translators and distributors have in common.
@@ -105,6 +132,9 @@ pub(crate) struct Distributor {
     /// Where agents, translators, operators and other distributors are served, with mutual TLS
     #[arg(long, value_name = "IP:PORT", env = "FLEETGATE_LISTEN", default_value = "0.0.0.0:18100")]
     pub(crate) listen: SocketAddr,
+    /// One more port, for the proxies of agents with --direct alone; they are served at --listen either way
+    #[arg(long, value_name = "IP:PORT", env = "FLEETGATE_XDS_LISTEN")]
+    pub(crate) xds_listen: Option<SocketAddr>,
     /// Where translators and other distributors reach this one, spelled as in their --peers
     #[arg(long, value_name = "HOST:PORT", env = "FLEETGATE_ADVERTISE")]
     pub(crate) advertise: String,

@@ -55,6 +55,11 @@ pub(super) async fn distributor(args: &Distributor) -> anyhow::Result<()> {
     let prometheus = crate::metrics::install()?;
     let credentials = credentials(&args.hub, &Principal::Distributor)?;
     let listener = bind(args.listen, "the fleet", "--listen").await?;
+    let mut proxies =
+        hub::distributor::Proxies { listener: None, authenticator: Arc::new(agent::ByCertificate) };
+    if let Some(address) = args.xds_listen {
+        proxies.listener = Some(bind(address, "xDS", "--xds-listen").await?);
+    }
     let options = hub::distributor::Options {
         dir: args.data_dir.clone(),
         address: args.advertise.clone(),
@@ -76,7 +81,7 @@ pub(super) async fn distributor(args: &Distributor) -> anyhow::Result<()> {
         Ok(())
     };
     tokio::select! {
-        served = distributor.serve(listener, stop) => Ok(served?),
+        served = distributor.serve(listener, proxies, stop) => Ok(served?),
         refused = Box::pin(attending) => refused,
     }
 }

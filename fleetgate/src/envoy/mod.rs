@@ -1,6 +1,7 @@
 //! Managed Envoys: one process a Gateway, as long as the Gateway is accepted.
 
 mod backoff;
+mod direct;
 mod drain;
 mod files;
 mod find;
@@ -16,6 +17,7 @@ use proto::ResourceKey;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
+pub(crate) use direct::LocalDirect;
 pub(crate) use find::find;
 pub(crate) use module::find as find_module;
 
@@ -39,6 +41,8 @@ pub(crate) struct LocalEnvoys {
     pub(crate) xds: Listen,
     /// Who they are.
     pub(crate) tokens: Tokens,
+    /// With `--direct`.
+    pub(crate) direct: Option<LocalDirect>,
 }
 
 impl LocalEnvoys {
@@ -49,6 +53,14 @@ impl LocalEnvoys {
         let mut bootstrap = bootstrap(&gateway.name_in_fleet(), xds, module);
         let files = Files::new(&self.dir, gateway);
         bootstrap["admin"] = admin_socket(&files.admin_name());
+        if let Some(direct) = &self.direct
+            && let Err(error) = direct.add_to(&mut bootstrap, gateway)
+        {
+            tracing::error!(
+                "the Envoy of {} is served by the agent alone: {error:#}",
+                gateway.name_in_fleet()
+            );
+        }
         Spec {
             program: self.program.clone(),
             concurrency: self.concurrency,

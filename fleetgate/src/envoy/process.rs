@@ -155,7 +155,7 @@ fn runs_with(pid: Pid, bootstrap: &Path) -> bool {
     arguments.split(|&byte| byte == 0).any(|argument| argument == bootstrap.as_os_str().as_bytes())
 }
 
-fn write_private(path: &Path, text: &str) -> io::Result<()> {
+pub(super) fn write_private(path: &Path, text: &str) -> io::Result<()> {
     use io::Write;
     let draft = path.with_extension("new");
     let mut file = fs::File::options().write(true).create(true).truncate(true).mode(0o600).open(&draft)?;

@@ -1,5 +1,6 @@
 //! A distributor: one replica of what every cluster is served. It needs NATS for nothing that it serves.
 
+mod direct;
 mod heartbeats;
 mod inspect;
 mod retire;
@@ -39,6 +40,14 @@ pub struct Options {
     pub nats_urls: Vec<String>,
 }
 
+/// How proxies are served that come directly.
+pub struct Proxies {
+    /// A port for them alone; they are served at the fleet's port either way.
+    pub listener: Option<TcpListener>,
+    /// Reads the Gateway from a certificate that the cluster's authority has signed.
+    pub authenticator: Arc<dyn distribute::Authenticate>,
+}
+
 /// Why a distributor does not start, or ends.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
@@ -52,6 +61,7 @@ pub enum Error {
 
 /// One replica.
 pub struct Distributor {
+    address: String,
     credentials: Credentials,
     state: Arc<State>,
     replica: Replica,
@@ -69,7 +79,7 @@ impl Distributor {
     pub fn open(options: Options, credentials: Credentials) -> Result<Arc<Distributor>, Error> {
         let Options { dir, address, peers, nats_urls } = options;
         let (fleet, partitions) = (credentials.fleet().to_owned(), credentials.partitions());
-        let config = replicate::Config::new(dir.join("raft"), fleet, address, peers, partitions);
+        let config = replicate::Config::new(dir.join("raft"), fleet, address.clone(), peers, partitions);
         let (state, peers) = (Arc::new(State::new(partitions)), Arc::new(Peers::new(credentials.clone())));
         let replica = Replica::start(config, state.clone(), peers.clone())?;
         let streams = Arc::new(OnceLock::<Streams>::new());
@@ -79,6 +89,7 @@ impl Distributor {
             async move { streams.ok_or(NO_NATS)?.bucket(join::BUCKET).await.map_err(|error| error.to_string()) }
         })?;
         Ok(Arc::new(Distributor {
+            address,
             credentials,
             state,
             replica,
@@ -96,6 +107,7 @@ impl Distributor {
     pub async fn serve(
         self: &Arc<Self>,
         listener: TcpListener,
+        proxies: Proxies,
         stop: impl Future<Output = ()>,
     ) -> Result<(), Error> {
         let (leader, watched) = (Arc::clone(self), Arc::clone(self));
@@ -109,6 +121,13 @@ impl Distributor {
                 watch::open(watched.clone(), caller, requests)
             });
         let router = self.registry.routes(inspect::routes(transport::routes(router, &self.replica), self));
+        let direct = direct::Direct::new(proxies.authenticator);
+        let router = direct.for_proxies(direct.for_agents(router, self));
+        let mut apart = tokio::task::JoinSet::new();
+        if let Some(listener) = proxies.listener {
+            let router = direct.for_proxies(Router::new());
+            apart.spawn(rpc::serve(listener, self.credentials.clone(), router, std::future::pending()));
+        }
         let stopped = async {
             stop.await;
             self.replica.stop().await;

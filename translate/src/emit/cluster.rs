@@ -55,7 +55,7 @@ pub(crate) fn compute(gateway: &ResourceKey, key: &UpstreamClusterKey, cx: &mut 
         UpstreamTls::Closed => return output,
     };
     let certificate = tls.and_then(|_| client_certificate(gateway, cx));
-    let identity = certificate.map(|secret| secret::by_name(gateway, secret));
+    let identity = certificate.map(|secret| secret::by_name(gateway, secret, cx));
     let socket = tls.map(|tls| transport_socket(tls, identity, key.protocol));
     let mut message = cluster(&name, key.protocol, socket);
     if *place == EndpointsIr::Names {

@@ -81,7 +81,7 @@ pub(crate) fn compute(gateway: &ResourceKey, port: u16, cx: &mut Cx<'_>) -> Outp
                 .iter()
                 .zip(&validations)
                 .filter_map(|(listener, validation)| {
-                    https_chain(gateway, listener, validation.as_ref(), tables, options)
+                    https_chain(gateway, listener, cx, validation.as_ref(), tables, options)
                 })
                 .collect(),
         };
@@ -139,6 +139,7 @@ fn http_chain(serving: &[ListenerIr], tables: Tables, options: &ListenerFeatures
 fn https_chain(
     gateway: &ResourceKey,
     listener: &ListenerIr,
+    cx: &Cx<'_>,
     validation: Option<&Validation>,
     tables: Tables,
     options: &ListenerFeatures,
@@ -150,7 +151,7 @@ fn https_chain(
         name: table.to_string(),
         filter_chain_match: Some(l4::server_name(&listener.hostname)),
         filters: vec![connection_manager(table, listener.port, tables, own_filters, options)],
-        transport_socket: Some(downstream_tls(gateway, listener, validation, &["h2", "http/1.1"])),
+        transport_socket: Some(downstream_tls(gateway, listener, cx, validation, &["h2", "http/1.1"])),
         ..FilterChain::default()
     })
 }
@@ -162,7 +163,7 @@ fn l4_chains(
     cx: &mut Cx<'_>,
 ) -> Vec<FilterChain> {
     let ends_tls = listener.scheme == Some(Scheme::Tls) && !listener.passthrough;
-    let socket = ends_tls.then(|| downstream_tls(gateway, listener, None, &[]));
+    let socket = ends_tls.then(|| downstream_tls(gateway, listener, cx, None, &[]));
     l4::chains(gateway, listener, socket.as_ref(), options, cx)
 }
 
@@ -170,10 +171,11 @@ fn l4_chains(
 fn downstream_tls(
     gateway: &ResourceKey,
     listener: &ListenerIr,
+    cx: &Cx<'_>,
     validation: Option<&Validation>,
     alpn: &[&str],
 ) -> TransportSocket {
-    let certificates = listener.certificates.iter().map(|secret| secret::by_name(gateway, secret));
+    let certificates = listener.certificates.iter().map(|secret| secret::by_name(gateway, secret, cx));
     let context = DownstreamTlsContext {
         common_tls_context: Some(CommonTlsContext {
             alpn_protocols: alpn.iter().map(|protocol| (*protocol).to_owned()).collect(),

@@ -96,6 +96,10 @@ spec:
           value: {{ .Values.hub.url | quote }}
         - name: FLEETGATE_ISLAND_AFTER
           value: {{ .Values.hub.islandAfter | quote }}
+        {{- if .Values.hub.direct }}
+        - name: FLEETGATE_DIRECT
+          value: "true"
+        {{- end }}
         - name: FLEETGATE_JOIN_TOKEN
           valueFrom:
             secretKeyRef:

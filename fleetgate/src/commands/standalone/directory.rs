@@ -17,7 +17,7 @@ use super::pipeline::{Mode, Pipeline};
 use super::wiring::{Authenticator, XDS_SOCKET, bind_private, bind_xds};
 use crate::admin;
 use crate::args::{Member, Standalone};
-use crate::envoy::{self, LocalEnvoys, Stop};
+use crate::envoy::{self, LocalDirect, LocalEnvoys, Stop};
 use crate::listen::Listen;
 use crate::state_dir::{self, StateDir};
 use crate::token::Tokens;
@@ -42,6 +42,9 @@ pub(super) async fn run(args: Standalone, member: Option<&Member>, config: PathB
         listeners.push(socket);
         managed = Listen::Unix(PathBuf::from(format!("../{XDS_SOCKET}")));
     }
+    let (direct, listener) = LocalDirect::open(&state.join("direct"), member).await?.unzip();
+    listeners.extend(listener);
+    let authority = direct.as_ref().map(|direct| Arc::clone(&direct.authority));
     let admin = admin::bind(args.admin).await?;
     let applicant = Applicant::apply(member, Location::Directory(state.join("credentials"))).await?;
     let pipeline = Pipeline::open(&args, member, state, translate::Env::default(), program.is_some()).await?;
@@ -63,6 +66,7 @@ pub(super) async fn run(args: Standalone, member: Option<&Member>, config: PathB
             dir: pipeline.state.join("envoy"),
             xds: managed,
             tokens: tokens.clone(),
+            direct,
         };
         let (end, ended) = watch::channel(Stop::No);
         let wanted = pipeline.relay.statuses.wanted();
@@ -82,6 +86,7 @@ pub(super) async fn run(args: Standalone, member: Option<&Member>, config: PathB
         // A directory has one replica, which leads.
         joined: applicant.map(|applicant| applicant.joined("agent".to_owned(), watch::channel(true).1)),
         peers: None,
+        direct: authority.and_then(|authority| pipeline.direct(&args, move || Arc::clone(&authority))),
         proxies,
     };
     pipeline.run(mode).await

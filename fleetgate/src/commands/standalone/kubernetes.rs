@@ -61,6 +61,7 @@ pub(super) async fn run(args: Standalone, member: Option<&Member>) -> anyhow::Re
         namespaces,
         proxy_image: kubernetes.proxy_image.clone(),
         xds: (host.clone(), port),
+        distributors: member.and_then(Member::distributors).transpose()?,
     };
     let peers = agent.start(work, replicas)?;
     let address = admin.local_addr()?;
@@ -86,6 +87,7 @@ pub(super) async fn run(args: Standalone, member: Option<&Member>) -> anyhow::Re
         health: Some(health),
         joined: applicant.map(|applicant| applicant.joined(agent.name().to_owned(), peers.leads())),
         peers: Some(peers),
+        direct: pipeline.direct(&args, agent.authority()),
         proxies: None,
     };
     let ended = pipeline.run(mode).await;

@@ -53,6 +53,8 @@ pub(super) struct Mode {
     pub(super) health: Option<TcpListener>,
     /// Of an agent: resolves once its cluster is in the fleet.
     pub(super) joined: Option<BoxFuture<'static, uplink::Hub>>,
+    /// With `--direct`.
+    pub(super) direct: Option<uplink::Direct>,
     /// The other replicas, where there can be some.
     pub(super) peers: Option<Arc<Peers>>,
     /// Ends on the signal to stop; what it keeps running ends with it.
@@ -75,10 +77,15 @@ impl Pipeline {
         let prometheus = crate::metrics::install()?;
         let log: Arc<dyn EventLog> = Arc::new(SledLog::open(&state.join("log"))?);
         let (tell, feedback) = mpsc::unbounded_channel();
-        let options = distribute::Options {
+        let env = translate::Env { direct: member.is_some_and(|member| member.direct), ..env };
+        let mut options = distribute::Options {
             route_table_size: args.route_table_size as usize,
             ..within(raise_open_files(), distribute::Options::default())
         };
+        if env.direct {
+            // Each proxy has a stream for each certificate.
+            options.max_streams_per_gateway = options.max_streams / 2;
+        }
         let statuses = Statuses::new(env.controller_name.clone(), needs_proxies);
         // The proxies of a directory learn of it at once: no other controller takes them over.
         let hands_over = env.placement == translate::Placement::Pods;
@@ -107,6 +114,21 @@ impl Pipeline {
     /// The GatewayClasses that Gateways refer to.
     pub(super) fn classes_in_use(&self) -> watch::Receiver<InUse> {
         self.classes.in_use()
+    }
+
+    /// How the relay shares the proxies of this authority with distributors; `None` without `--direct`.
+    pub(super) fn direct(
+        &self,
+        args: &Standalone,
+        authority: impl Fn() -> Arc<identity::Authority> + Send + Sync + 'static,
+    ) -> Option<uplink::Direct> {
+        let relay = self.relay.distributor.clone();
+        self.env.direct.then(|| uplink::Direct {
+            authority: Box::new(authority),
+            hand_off: Box::new(move || relay.hand_off()),
+            route_table_size: args.route_table_size as usize,
+            hold: self.relay.hold,
+        })
     }
 
     /// Runs until SIGTERM or ctrl-c.
@@ -147,8 +169,13 @@ impl Pipeline {
         // In one task: what one hands the other wakes no thread.
         let (batches, durable) = mpsc::channel(16);
         let writer = self.writer.run(events_receiver, batches, stopped);
-        let translator =
-            self.translator.run(mode.joined, Arc::clone(&self.relay.statuses), durable, self.feedback);
+        let translator = self.translator.run(
+            mode.joined,
+            mode.direct,
+            Arc::clone(&self.relay.statuses),
+            durable,
+            self.feedback,
+        );
         let shard = tokio::spawn(async { tokio::join!(writer, translator) });
         let upkeep = tokio::spawn(crate::metrics::upkeep(self.prometheus));
         let failure = tokio::select! {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use agent::Statuses;
-use futures_util::future::BoxFuture;
+use futures_util::future::{BoxFuture, FutureExt};
 use link::{Heartbeat, Settings};
 use proto::{Event, Feedback};
 use shard::{Batch, Translator};
@@ -58,14 +58,18 @@ impl Translating {
     pub(super) fn run(
         self,
         joined: Option<BoxFuture<'static, Hub>>,
+        direct: Option<uplink::Direct>,
         statuses: Arc<Statuses>,
         batches: mpsc::Receiver<Batch>,
-        feedback: mpsc::UnboundedReceiver<Feedback>,
+        mut feedback: mpsc::UnboundedReceiver<Feedback>,
     ) -> BoxFuture<'static, ()> {
         match self {
             Translating::Here(translator) => Box::pin(translator.run(batches, feedback)),
-            Translating::InHub(uplink, _) => {
-                let joined = joined.unwrap_or_else(|| Box::pin(std::future::pending()));
+            Translating::InHub(mut uplink, _) => {
+                let joined = joined.unwrap_or_else(|| Box::pin(std::future::pending())).shared();
+                if let Some(direct) = direct {
+                    feedback = uplink.delegate(direct, joined.clone(), feedback);
+                }
                 let seen = move || Heartbeat {
                     proxies: statuses.proxies(),
                     gateways: statuses.gateways(),

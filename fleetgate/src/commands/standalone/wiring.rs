@@ -18,7 +18,12 @@ pub(super) struct Authenticator(pub(super) Tokens);
 
 impl Authenticate for Authenticator {
     fn scope(&self, peer: Peer<'_>) -> Result<ResourceKey, String> {
-        self.0.gateway(peer.bearer_token)
+        // Only the port for `--direct` has TLS.
+        if peer.certificate.is_some() {
+            agent::ByCertificate.scope(peer)
+        } else {
+            self.0.gateway(peer.bearer_token)
+        }
     }
 }
 

@@ -2,6 +2,7 @@
 
 mod cable;
 mod chaos;
+mod direct;
 mod in_kubernetes;
 mod scene;
 mod serving;

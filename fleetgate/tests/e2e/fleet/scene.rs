@@ -59,7 +59,7 @@ impl Fleet {
     pub(super) async fn join(&self, cluster: &str, flags: &[&str]) -> Instance {
         let [name, token, hub] = self.invite(cluster).await;
         let mut flags = [flags, &[&name, &token]].concat();
-        flags.extend(flags.iter().all(|flag| !flag.starts_with("--hub")).then_some(hub.as_str()));
+        flags.extend(flags.iter().all(|flag| !flag.starts_with("--hub=")).then_some(hub.as_str()));
         let mut agent = Instance::spawn_as("agent", &flags).unwrap();
         agent.ready().await;
         is_island(&agent, false).await;
