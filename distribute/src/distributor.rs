@@ -269,7 +269,11 @@ impl Distributor {
 /// What a delta on nothing takes away: all that its partition has here and it does not have.
 fn gone(known: &[(ResourceKey, Arc<Shared>)], delta: &Delta) -> Vec<XdsKey> {
     let mut gone: Vec<XdsKey> = known.iter().flat_map(|(_, shared)| lock(&shared.scope).keys()).collect();
+    if gone.is_empty() {
+        return gone;
+    }
     let kept: FxHashSet<&XdsKey> = delta.puts.iter().map(|put| &put.key).collect();
     gone.retain(|key| !kept.contains(key));
+    gone.sort_unstable();
     gone
 }

@@ -44,32 +44,32 @@ pub(crate) enum Verdict {
 #[derive(Debug)]
 pub(crate) struct Piece {
     current: Content,
-    good: Option<Box<Content>>,
-    /// Versions that were served and replaced before a proxy answered, with their positions.
-    unanswered: Vec<(u64, Content)>,
+    /// Most pieces have none.
+    older: Option<Box<Older>>,
     verdict: Verdict,
     healing: bool,
     /// Position of the last change of what is served, in the scope's own count.
     pub(crate) seq: u64,
 }
 
+/// The earlier versions of a piece that still matter.
+#[derive(Debug, Default)]
+struct Older {
+    good: Option<Content>,
+    /// Versions that were served and replaced before a proxy answered, with their positions.
+    unanswered: Vec<(u64, Content)>,
+}
+
 impl Piece {
     pub(crate) fn new(content: Content, seq: u64) -> Self {
-        Piece {
-            current: content,
-            good: None,
-            unanswered: Vec::new(),
-            verdict: Verdict::Unproven,
-            healing: false,
-            seq,
-        }
+        Piece { current: content, older: None, verdict: Verdict::Unproven, healing: false, seq }
     }
 
     /// What proxies get now.
     pub(crate) fn served(&self) -> Option<&Content> {
         match self.verdict {
             Verdict::Unproven | Verdict::Proven => Some(&self.current),
-            Verdict::Suspect | Verdict::Rejected => self.good.as_deref(),
+            Verdict::Suspect | Verdict::Rejected => self.older.as_ref()?.good.as_ref(),
         }
     }
 
@@ -89,18 +89,19 @@ impl Piece {
             return;
         }
         let old = std::mem::replace(&mut self.current, content);
+        let older = self.older.get_or_insert_default();
         match self.verdict {
-            Verdict::Proven => self.good = Some(Box::new(old)),
+            Verdict::Proven => older.good = Some(old),
             Verdict::Unproven => {
-                if self.unanswered.len() == UNANSWERED {
-                    self.unanswered.remove(0);
+                if older.unanswered.len() == UNANSWERED {
+                    older.unanswered.remove(0);
                 }
-                self.unanswered.push((self.seq, old));
+                older.unanswered.push((self.seq, old));
             }
             Verdict::Suspect | Verdict::Rejected => {}
         }
         self.verdict = Verdict::Unproven;
-        if self.good.as_ref().is_some_and(|good| good.version == self.current.version) {
+        if older.good.as_ref().is_some_and(|good| good.version == self.current.version) {
             self.accept();
         }
     }
@@ -113,18 +114,18 @@ impl Piece {
         if self.seq <= seq {
             return self.accept();
         }
-        let Some(at) = self.unanswered.iter().rposition(|(served, _)| *served <= seq) else { return };
-        let good = self.unanswered.drain(..=at).next_back().map(|(_, content)| Box::new(content));
+        let Some(older) = &mut self.older else { return };
+        let Some(at) = older.unanswered.iter().rposition(|(served, _)| *served <= seq) else { return };
+        let good = older.unanswered.drain(..=at).next_back().map(|(_, content)| content);
         if good.as_ref().is_some_and(|good| good.version == self.current.version) {
             return self.accept();
         }
-        self.good = good;
+        older.good = good;
     }
 
     fn accept(&mut self) {
         self.verdict = Verdict::Proven;
-        self.good = None;
-        self.unanswered = Vec::new();
+        self.older = None;
     }
 
     /// Sets the verdict of the newest version.

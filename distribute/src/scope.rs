@@ -146,8 +146,9 @@ impl Scope {
     fn put(&mut self, put: &Put, effect: &mut Effect) {
         self.seq += 1;
         let id = resource_of(&put.key);
-        let known = self.piece(&put.key).is_some();
-        if self.piece(&put.key).is_some_and(|piece| piece.newest() != put.version) {
+        let newest = self.piece(&put.key).map(Piece::newest);
+        let known = newest.is_some();
+        if newest.is_some_and(|newest| newest != put.version) {
             self.forget_dissent(&put.key, effect);
         }
         let is_route = id.kind == ResourceType::Route;

@@ -37,53 +37,10 @@ impl<G: Graph> Output<G> {
     pub(crate) fn normalised(mut self) -> Self {
         self.entries.sort();
         self.entries.dedup();
-        self.entries.shrink_to_fit();
         self.demands.sort();
         self.demands.dedup();
-        self.demands.shrink_to_fit();
         self.puts.sort_by(|a, b| a.key.cmp(&b.key));
-        self.puts.shrink_to_fit();
+        self.puts.dedup();
         self
-    }
-}
-
-/// Calls `removed` and `added` for the differences of two sorted lists.
-pub(crate) fn differences<T: Ord>(
-    old: &[T],
-    new: &[T],
-    mut removed: impl FnMut(&T),
-    mut added: impl FnMut(&T),
-) {
-    let (mut i, mut j) = (0, 0);
-    while i < old.len() || j < new.len() {
-        match (old.get(i), new.get(j)) {
-            (Some(a), Some(b)) if a == b => {
-                i += 1;
-                j += 1;
-            }
-            (Some(a), Some(b)) if a < b => {
-                removed(a);
-                i += 1;
-            }
-            (Some(a), None) => {
-                removed(a);
-                i += 1;
-            }
-            (_, Some(b)) => {
-                added(b);
-                j += 1;
-            }
-            (None, None) => break,
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn differences_of_sorted_lists() {
-        let (mut removed, mut added) = (Vec::new(), Vec::new());
-        super::differences(&[1, 2, 4, 6], &[2, 3, 6, 7], |x| removed.push(*x), |x| added.push(*x));
-        assert_eq!((removed, added), (vec![1, 4], vec![3, 7]));
     }
 }

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use proto::{Event, Fault, Name, ResourceKey};
 
-use crate::bucket::Bucket;
 use crate::dependency::Dependency;
 use crate::{Engine, Graph, Model};
 
@@ -23,6 +22,11 @@ impl<'a, G: Graph> Cx<'a, G> {
     /// Settings: constant for the life of the engine, so not recorded.
     pub fn env(&self) -> &'a G::Env {
         &self.engine.env
+    }
+
+    /// An equal key that shares its memory with the object's own, for keys that many outputs hold. Not a read.
+    pub fn shared(&self, key: ResourceKey) -> ResourceKey {
+        self.engine.objects.get(&key).map_or(key, |event| event.key.clone())
     }
 
     /// An object of a kind; `None` if there is none or if it does not decode.
@@ -64,14 +68,14 @@ impl<'a, G: Graph> Cx<'a, G> {
 
     /// The members of a bucket, in order.
     pub fn members(&mut self, index: G::Index) -> impl Iterator<Item = &'a ResourceKey> + use<'a, G> {
-        let bucket = self.engine.indexes.get(&index);
+        let bucket = self.engine.indexes.named(&index);
         self.reads.push(Dependency::Index(index));
-        bucket.into_iter().flat_map(Bucket::members)
+        bucket.into_iter().flat_map(|(_, bucket)| bucket.members())
     }
 
     /// How many members a bucket has.
     pub fn count(&mut self, index: G::Index) -> usize {
-        let count = self.engine.indexes.get(&index).map_or(0, Bucket::len);
+        let count = self.engine.indexes.named(&index).map_or(0, |(_, bucket)| bucket.len());
         self.reads.push(Dependency::Index(index));
         count
     }

@@ -5,7 +5,7 @@ use std::hash::Hash;
 use proto::ResourceKey;
 
 use crate::NodeId;
-use crate::slab::{Named, Slab};
+use crate::slab::Slab;
 
 /// Something that a node can read.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -18,24 +18,34 @@ pub(crate) enum Dependency<N, I> {
     Node(N),
 }
 
+/// The nodes that read a dependency. Most have one reader, which needs no allocation.
 #[derive(Debug)]
-struct Entry<N, I> {
-    dependency: Dependency<N, I>,
+enum Readers {
+    One(NodeId),
     /// Sorted.
-    readers: Vec<NodeId>,
+    Many(Vec<NodeId>),
 }
 
-impl<N: Eq + Hash, I: Eq + Hash> Named for Entry<N, I> {
-    type Name = Dependency<N, I>;
+impl Readers {
+    fn as_slice(&self) -> &[NodeId] {
+        match self {
+            Readers::One(reader) => std::slice::from_ref(reader),
+            Readers::Many(readers) => readers,
+        }
+    }
 
-    fn name(&self) -> &Self::Name {
-        &self.dependency
+    fn add(&mut self, reader: NodeId) {
+        let Err(place) = self.as_slice().binary_search(&reader) else { return };
+        match self {
+            Readers::One(other) => *self = Readers::Many(vec![reader.min(*other), reader.max(*other)]),
+            Readers::Many(readers) => readers.insert(place, reader),
+        }
     }
 }
 
 /// Dependencies by small id, each with its readers. One without readers is forgotten.
 #[derive(Debug)]
-pub(crate) struct Dependencies<N, I>(Slab<Entry<N, I>>);
+pub(crate) struct Dependencies<N, I>(Slab<(Dependency<N, I>, Readers)>);
 
 impl<N, I> Default for Dependencies<N, I> {
     fn default() -> Self {
@@ -46,29 +56,29 @@ impl<N, I> Default for Dependencies<N, I> {
 impl<N: Eq + Hash, I: Eq + Hash> Dependencies<N, I> {
     /// The dependency with an id.
     pub(crate) fn get(&self, id: u32) -> Option<&Dependency<N, I>> {
-        self.0.get(id).map(|entry| &entry.dependency)
+        self.0.get(id).map(|(dependency, _)| dependency)
     }
 
     /// Nodes that read a dependency.
     pub(crate) fn readers(&self, dependency: &Dependency<N, I>) -> &[NodeId] {
-        self.0.find(dependency).and_then(|id| self.0.get(id)).map_or(&[], |entry| &entry.readers)
+        self.0.named(dependency).map_or(&[], |(_, readers)| readers.as_slice())
     }
 
     /// Replaces what a node reads; returns the ids, sorted, to be handed in as `old` next time.
-    pub(crate) fn replace(&mut self, reader: NodeId, old: &[u32], reads: Vec<Dependency<N, I>>) -> Vec<u32> {
-        let mut new: Vec<u32> = reads.into_iter().map(|dependency| self.intern(dependency)).collect();
+    pub(crate) fn replace(
+        &mut self,
+        reader: NodeId,
+        old: &[u32],
+        reads: Vec<Dependency<N, I>>,
+    ) -> Box<[u32]> {
+        let mut new: Vec<u32> = reads.into_iter().map(|dependency| self.intern(dependency, reader)).collect();
         new.sort_unstable();
         new.dedup();
         for id in &new {
             if old.binary_search(id).is_err()
-                && let Some(entry) = self.0.get_mut(*id)
-                && let Err(place) = entry.readers.binary_search(&reader)
+                && let Some((_, readers)) = self.0.get_mut(*id)
             {
-                // Most have one reader, and a list that grows by itself begins with room for four.
-                if entry.readers.is_empty() {
-                    entry.readers.reserve_exact(1);
-                }
-                entry.readers.insert(place, reader);
+                readers.add(reader);
             }
         }
         for id in old {
@@ -76,8 +86,7 @@ impl<N: Eq + Hash, I: Eq + Hash> Dependencies<N, I> {
                 self.unread(*id, reader);
             }
         }
-        new.shrink_to_fit();
-        new
+        new.as_slice().into()
     }
 
     /// Forgets a reader.
@@ -88,18 +97,17 @@ impl<N: Eq + Hash, I: Eq + Hash> Dependencies<N, I> {
     }
 
     fn unread(&mut self, id: u32, reader: NodeId) {
-        let Some(entry) = self.0.get_mut(id) else { return };
-        if let Ok(place) = entry.readers.binary_search(&reader) {
-            entry.readers.remove(place);
-        }
-        if entry.readers.is_empty() {
-            self.0.remove(id);
+        let Some((_, readers)) = self.0.get_mut(id) else { return };
+        let Ok(place) = readers.as_slice().binary_search(&reader) else { return };
+        match readers {
+            Readers::Many(readers) if readers.len() > 1 => drop(readers.remove(place)),
+            _ => drop(self.0.remove(id)),
         }
     }
 
-    fn intern(&mut self, dependency: Dependency<N, I>) -> u32 {
+    fn intern(&mut self, dependency: Dependency<N, I>, reader: NodeId) -> u32 {
         let known = self.0.find(&dependency);
-        known.unwrap_or_else(|| self.0.add(Entry { dependency, readers: Vec::new() }))
+        known.unwrap_or_else(|| self.0.add((dependency, Readers::One(reader))))
     }
 }
 

@@ -15,6 +15,7 @@ mod cx;
 mod dependency;
 mod failure;
 mod graph;
+mod kept;
 mod objects;
 mod report;
 mod schedule;
@@ -23,8 +24,8 @@ mod stats;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use proto::{Base, Delta, Event, ObjectStatus, Put, ResourceKey, Revision, XdsKey};
-use rustc_hash::{FxHashMap, FxHashSet};
+use proto::{Base, Delta, Event, ObjectStatus, Pool, Put, ResourceKey, Revision, XdsKey};
+use rustc_hash::FxHashSet;
 
 use bucket::Bucket;
 pub use contribution::{IndexEntry, Output};
@@ -32,18 +33,20 @@ pub use cx::Cx;
 use dependency::{Dependencies, Dependency};
 use failure::Failure;
 pub use graph::{Graph, Model};
+use kept::Kept;
 use objects::Objects;
 use slab::{Named, Slab};
 pub use stats::{StageStats, Stats};
 
 type NodeId = u32;
+type BucketId = u32;
 
 #[derive(Debug)]
 struct Node<G: Graph> {
     key: G::Node,
-    output: Output<G>,
+    output: Kept<G::Value>,
     /// Ids of the dependencies of the last computation, sorted.
-    reads: Vec<u32>,
+    reads: Box<[u32]>,
     /// How many objects and lower nodes demand this one.
     demand: u32,
     dirty: bool,
@@ -64,7 +67,8 @@ pub struct Engine<G: Graph> {
     /// Of the last batch.
     revision: Revision,
     objects: Objects<G>,
-    indexes: FxHashMap<G::Index, Bucket>,
+    indexes: Slab<(G::Index, Bucket)>,
+    statuses: Pool<ObjectStatus>,
     nodes: Slab<Node<G>>,
     dependencies: Dependencies<G::Node, G::Index>,
     /// Dirty nodes by level.
@@ -100,7 +104,8 @@ impl<G: Graph> Engine<G> {
             env,
             revision: Revision::NONE,
             objects: Objects::default(),
-            indexes: FxHashMap::default(),
+            indexes: Slab::default(),
+            statuses: Pool::default(),
             nodes: Slab::default(),
             dependencies: Dependencies::default(),
             dirty: vec![Vec::new(); G::LEVELS],
@@ -126,6 +131,7 @@ impl<G: Graph> Engine<G> {
             reports: changes.reports.into_iter().map(|key| self.report(key)).collect(),
             ..Delta::default()
         };
+        delta.puts.reserve(changes.xds.len());
         for (key, put) in changes.xds {
             match put {
                 Some(put) => delta.puts.push(put),
@@ -192,7 +198,7 @@ impl<G: Graph> Engine<G> {
     pub fn verify(&self) -> Vec<String> {
         let mut different = Vec::new();
         for node in self.nodes.iter() {
-            if self.compute(&node.key).0.is_ok_and(|output| output != node.output) {
+            if self.compute(&node.key).0.is_ok_and(|output| !self.is_kept(&node.output, &output)) {
                 different.push(format!("{:?}", node.key));
             }
         }
@@ -205,10 +211,8 @@ impl<G: Graph> Engine<G> {
         let mut reported: BTreeSet<&ResourceKey> =
             self.objects.faulty().chain(self.failures.keys()).collect();
         for node in self.nodes.iter() {
-            for put in &node.output.puts {
-                snapshot.puts.insert(put.key.clone(), put.clone());
-            }
-            reported.extend(node.output.report.as_ref().map(|report| &report.key));
+            snapshot.puts.extend(node.output.puts().map(|put| (put.key.clone(), put)));
+            reported.extend(node.output.report.as_ref().map(|(key, _)| key));
         }
         for report in reported.into_iter().map(|key| self.report(key.clone())) {
             if let Some(status) = report.status {
@@ -219,7 +223,7 @@ impl<G: Graph> Engine<G> {
     }
 
     fn node(&self, key: &G::Node) -> Option<&Node<G>> {
-        self.nodes.find(key).and_then(|id| self.nodes.get(id))
+        self.nodes.named(key)
     }
 }
 

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use proto::{Change, Epoch, Event, Fault, ResourceKey, Revision};
 
 use crate::failure::{self, Failure};
+use crate::slab::{Named, Slab};
 use crate::{Graph, IndexEntry, Model};
 
 #[derive(Debug)]
@@ -16,10 +17,20 @@ struct Stored<G: Graph> {
     decoded: Result<G::Object, Box<Fault>>,
 }
 
-/// All live objects. Ordered, because a sweep walks the objects of one kind.
+impl<G: Graph> Named for Stored<G> {
+    type Name = ResourceKey;
+
+    fn name(&self) -> &ResourceKey {
+        &self.event.key
+    }
+}
+
+/// All live objects.
 #[derive(Debug)]
 pub(crate) struct Objects<G: Graph> {
-    by_key: BTreeMap<ResourceKey, Box<Stored<G>>>,
+    by_key: Slab<Stored<G>>,
+    /// Their numbers in key order: a sweep walks the objects of one kind.
+    order: BTreeMap<ResourceKey, u32>,
     /// Newest events that this build cannot read, of objects that are there or not. Ordered, as a sweep takes these
     /// too.
     skipped: BTreeMap<ResourceKey, Event>,
@@ -27,50 +38,47 @@ pub(crate) struct Objects<G: Graph> {
 
 impl<G: Graph> Default for Objects<G> {
     fn default() -> Self {
-        Objects { by_key: BTreeMap::new(), skipped: BTreeMap::new() }
+        Objects { by_key: Slab::default(), order: BTreeMap::new(), skipped: BTreeMap::new() }
     }
 }
 
 impl<G: Graph> Objects<G> {
     /// The newest event of an object that this build can read.
     pub(crate) fn get(&self, key: &ResourceKey) -> Option<&Event> {
-        self.by_key.get(key).map(|stored| &stored.event)
+        self.by_key.named(key).map(|stored| &stored.event)
     }
 
     /// The revision at which an object became what it is; that of the first batch if it came before.
     pub(crate) fn revision(&self, key: &ResourceKey) -> Option<Revision> {
-        self.by_key.get(key).map(|stored| stored.revision)
+        self.by_key.named(key).map(|stored| stored.revision)
     }
 
     /// Events that fold to the state.
     pub(crate) fn events(&self) -> impl Iterator<Item = &Event> {
-        self.by_key.values().map(|stored| &stored.event).chain(self.skipped.values())
+        let live = self.order.values().filter_map(|number| self.by_key.get(*number));
+        live.map(|stored| &stored.event).chain(self.skipped.values())
     }
 
     /// The decoded object.
     pub(crate) fn model<M: Model<G>>(&self, key: &ResourceKey) -> Option<Arc<M>> {
-        M::of(self.by_key.get(key)?.decoded.as_ref().ok()?)
+        M::of(self.by_key.named(key)?.decoded.as_ref().ok()?)
     }
 
     /// Decodes an object of a kind that is not kept decoded because one node alone reads it.
     pub(crate) fn decode<M: Model<G>>(&self, key: &ResourceKey) -> Option<Result<M, Fault>> {
-        let Change::Upsert(json) = &self.by_key.get(key)?.event.change else { return None };
+        let Change::Upsert(json) = &self.by_key.named(key)?.event.change else { return None };
         Some(M::parse(key, json))
     }
 
-    /// What an object puts into indexes and which nodes it roots, sorted; nothing if it does not decode.
+    /// What an object puts into indexes and which nodes it roots; nothing if it does not decode.
     /// One of which that panics counts as one that does not decode.
     pub(crate) fn contribution(&mut self, key: &ResourceKey) -> (Vec<IndexEntry<G>>, Vec<G::Node>) {
-        let Some(stored) = self.by_key.get_mut(key) else { return Default::default() };
+        let Some(stored) = self.by_key.named_mut(key) else { return Default::default() };
         let Ok(decoded) = &stored.decoded else { return Default::default() };
         // As it is kept, so that nodes keep no other.
         let key = &stored.event.key;
         match failure::caught(|| G::roots(key, decoded)) {
-            Ok((mut entries, mut nodes)) => {
-                entries.sort();
-                nodes.sort();
-                (entries, nodes)
-            }
+            Ok(contribution) => contribution,
             Err(message) => {
                 stored.decoded = Err(Box::new(undecoded(key, message)));
                 Default::default()
@@ -80,7 +88,7 @@ impl<G: Graph> Objects<G> {
 
     /// Why an object does not decode.
     pub(crate) fn undecoded(&self, key: &ResourceKey) -> Option<&Fault> {
-        self.by_key.get(key)?.decoded.as_ref().err().map(Box::as_ref)
+        self.by_key.named(key)?.decoded.as_ref().err().map(Box::as_ref)
     }
 
     /// The newest event of an object that this build cannot read.
@@ -95,14 +103,14 @@ impl<G: Graph> Objects<G> {
 
     /// Objects with a fault that is known before any node is computed.
     pub(crate) fn faulty(&self) -> impl Iterator<Item = &ResourceKey> {
-        let undecoded = self.by_key.iter().filter(|(_, stored)| stored.decoded.is_err());
-        undecoded.map(|(key, _)| key).chain(self.skipped.keys())
+        let undecoded = self.by_key.iter().filter(|stored| stored.decoded.is_err());
+        undecoded.map(Stored::name).chain(self.skipped.keys())
     }
 
     /// Stores an upsert. False if it brings nothing new: a repeated event of a relist.
     pub(crate) fn upsert(&mut self, revision: Revision, event: &Event, json: &[u8]) -> bool {
         let was_skipped = self.skipped.remove(&event.key).is_some();
-        if let Some(stored) = self.by_key.get_mut(&event.key)
+        if let Some(stored) = self.by_key.named_mut(&event.key)
             && stored.event.uid == event.uid
             && stored.event.resource_version == event.resource_version
         {
@@ -110,18 +118,21 @@ impl<G: Graph> Objects<G> {
             return was_skipped;
         }
         let decoded = decode::<G>(&event.key, json).map_err(Box::new);
-        let event = Event { key: self.sharing(&event.key), ..event.clone() };
-        self.by_key.insert(event.key.clone(), Box::new(Stored { event, revision, decoded }));
+        let stored = |key| Stored { event: Event { key, ..event.clone() }, revision, decoded };
+        match self.by_key.named_mut(&event.key) {
+            Some(old) => *old = stored(old.event.key.clone()),
+            None => {
+                let key = self.sharing(&event.key);
+                self.order.insert(key.clone(), self.by_key.add(stored(key)));
+            }
+        }
         true
     }
 
-    /// A key that shares what it can with the one that is there already, or with that of the object before it.
+    /// A new object's key that shares what it can with that of the object before it.
     fn sharing(&self, key: &ResourceKey) -> ResourceKey {
-        let Some((before, _)) = self.by_key.range(..=key).next_back() else { return key.clone() };
-        let is_beside = before.cluster == key.cluster && before.kind == key.kind;
-        if before == key {
-            before.clone()
-        } else if is_beside && before.namespace == key.namespace {
+        let Some((before, _)) = self.order.range(..key).next_back() else { return key.clone() };
+        if before.cluster == key.cluster && before.kind == key.kind && before.namespace == key.namespace {
             before.sibling(before.kind.clone(), before.namespace.clone(), key.name.clone())
         } else {
             key.clone()
@@ -130,7 +141,7 @@ impl<G: Graph> Objects<G> {
 
     /// Takes note of an event that this build cannot read: the object stays as it was. False if it was known.
     pub(crate) fn skip(&mut self, event: &Event) -> bool {
-        if let Some(stored) = self.by_key.get_mut(&event.key) {
+        if let Some(stored) = self.by_key.named_mut(&event.key) {
             stored.event.epoch = event.epoch;
         }
         self.skipped.insert(event.key.clone(), event.clone()).is_none()
@@ -139,14 +150,14 @@ impl<G: Graph> Objects<G> {
     /// Removes an object. False if there was none.
     pub(crate) fn remove(&mut self, key: &ResourceKey) -> bool {
         let was_skipped = self.skipped.remove(key).is_some();
-        self.by_key.remove(key).is_some() || was_skipped
+        self.order.remove(key).and_then(|number| self.by_key.remove(number)).is_some() || was_skipped
     }
 
     /// The objects that the end of a listing sweeps away.
     pub(crate) fn swept(&self, synced: &ResourceKey, sweep_before: Epoch) -> Vec<ResourceKey> {
         let is_of = |key: &ResourceKey| key.cluster == synced.cluster && key.kind == synced.kind;
-        let live = self.by_key.range(synced.clone()..).take_while(|(key, _)| is_of(key));
-        let live = live.map(|(key, stored)| (key, &stored.event));
+        let live = self.order.range(synced.clone()..).take_while(|(key, _)| is_of(key));
+        let live = live.filter_map(|(key, number)| Some((key, &self.by_key.get(*number)?.event)));
         let skipped = self.skipped.range(synced.clone()..).take_while(|(key, _)| is_of(key));
         let old = live.chain(skipped).filter(|(_, event)| event.epoch < sweep_before);
         old.map(|(key, _)| key.clone()).collect()

@@ -25,7 +25,7 @@ impl<G: Graph> Engine<G> {
 
     fn said_by_node(&self, key: &ResourceKey) -> Option<ObjectStatus> {
         let node = self.node(&G::reporter(key)?)?;
-        node.output.report.as_ref()?.status.clone()
+        node.output.report.as_ref()?.1.as_deref().cloned()
     }
 
     /// The status of an object of which nothing else is known.

@@ -1,12 +1,13 @@
 //! From events to dirty nodes, level by level.
 
-use proto::{Change, Epoch, Event, Put, ResourceKey, Revision};
+use proto::{Change, Epoch, Event, ResourceKey, Revision};
 
-use crate::contribution::differences;
+use crate::bucket::Bucket;
 use crate::dependency::Dependency;
 use crate::failure::{self, Failure};
+use crate::kept::Kept;
 use crate::objects::Objects;
-use crate::{Cx, Engine, Graph, IndexEntry, Node, NodeId, Output};
+use crate::{BucketId, Cx, Engine, Graph, Node, NodeId, Output};
 
 /// The result of a computation, or what its panic said; and what it read until then.
 type Computed<G> = (Result<Output<G>, String>, Vec<Dependency<<G as Graph>::Node, <G as Graph>::Index>>);
@@ -39,59 +40,69 @@ impl<G: Graph> Engine<G> {
         if was_faulty || self.objects.is_faulty(key) {
             self.changes.reports.insert(key.clone());
         }
-        self.contribute(&old_entries, &entries, &old_roots, &roots);
+        // The new comes before the old goes, so what both have wakes nobody.
+        for (index, member) in &entries {
+            self.enter(index, member);
+        }
+        for (index, member) in &old_entries {
+            if let Some(id) = self.indexes.find(index) {
+                self.leave(id, member);
+            }
+        }
+        for root in &roots {
+            self.demand(root);
+        }
+        for root in &old_roots {
+            if let Some(id) = self.nodes.find(root) {
+                self.undemand(id);
+            }
+        }
         self.mark_readers(&Dependency::Object(key.clone()));
     }
 
-    /// Applies the difference of two contributions to indexes and demand.
-    fn contribute(
-        &mut self,
-        old_entries: &[IndexEntry<G>],
-        entries: &[IndexEntry<G>],
-        old_demands: &[G::Node],
-        demands: &[G::Node],
-    ) {
-        let (mut removed, mut added) = (Vec::new(), Vec::new());
-        differences(old_entries, entries, |e| removed.push(e.clone()), |e| added.push(e.clone()));
-        for (index, member) in removed {
-            let Some(bucket) = self.indexes.get_mut(&index) else { continue };
-            if bucket.take(&member) {
-                if bucket.len() == 0 {
-                    self.indexes.remove(&index);
-                }
-                self.mark_readers(&Dependency::Index(index));
+    /// Contributes a member to a bucket. The bucket's number holds until the member leaves.
+    pub(crate) fn enter(&mut self, index: &G::Index, member: &ResourceKey) -> BucketId {
+        let id =
+            self.indexes.find(index).unwrap_or_else(|| self.indexes.add((index.clone(), Bucket::default())));
+        if self.indexes.get_mut(id).is_some_and(|(_, bucket)| bucket.add(member.clone())) {
+            self.mark_readers(&Dependency::Index(index.clone()));
+        }
+        id
+    }
+
+    pub(crate) fn leave(&mut self, id: BucketId, member: &ResourceKey) {
+        let Some((index, bucket)) = self.indexes.get_mut(id) else { return };
+        if bucket.take(member) {
+            let changed = Dependency::Index(index.clone());
+            if bucket.len() == 0 {
+                self.indexes.remove(id);
             }
-        }
-        for (index, member) in added {
-            if self.indexes.entry(index.clone()).or_default().add(member) {
-                self.mark_readers(&Dependency::Index(index));
-            }
-        }
-        let (mut dropped, mut wanted) = (Vec::new(), Vec::new());
-        differences(old_demands, demands, |d| dropped.push(d.clone()), |d| wanted.push(d.clone()));
-        for key in wanted {
-            self.demand(key);
-        }
-        for key in dropped {
-            self.undemand(&key);
+            self.mark_readers(&changed);
         }
     }
 
-    fn demand(&mut self, key: G::Node) {
-        if let Some(id) = self.nodes.find(&key) {
+    /// Demands a node. Its number holds until the demand ends.
+    pub(crate) fn demand(&mut self, key: &G::Node) -> NodeId {
+        if let Some(id) = self.nodes.find(key) {
             if let Some(node) = self.nodes.get_mut(id) {
                 node.demand += 1;
             }
-            return;
+            return id;
         }
-        self.stats.stage(G::stage(&key)).nodes += 1;
-        let node = Node { key, output: Output::unseen(), reads: Vec::new(), demand: 1, dirty: false };
+        self.stats.stage(G::stage(key)).nodes += 1;
+        let node = Node {
+            key: key.clone(),
+            output: Kept::default(),
+            reads: Box::default(),
+            demand: 1,
+            dirty: false,
+        };
         let id = self.nodes.add(node);
         self.mark(id);
+        id
     }
 
-    fn undemand(&mut self, key: &G::Node) {
-        let Some(id) = self.nodes.find(key) else { return };
+    pub(crate) fn undemand(&mut self, id: NodeId) {
         if let Some(node) = self.nodes.get_mut(id) {
             node.demand -= 1;
             if node.demand == 0 {
@@ -100,7 +111,7 @@ impl<G: Graph> Engine<G> {
         }
     }
 
-    fn mark_readers(&mut self, dependency: &Dependency<G::Node, G::Index>) {
+    pub(crate) fn mark_readers(&mut self, dependency: &Dependency<G::Node, G::Index>) {
         for id in self.dependencies.readers(dependency).to_vec() {
             self.mark(id);
         }
@@ -168,17 +179,13 @@ impl<G: Graph> Engine<G> {
 
     fn put_out(&mut self, id: NodeId, key: G::Node, output: Output<G>) {
         let Some(node) = self.nodes.get_mut(id) else { return };
-        if node.output == output {
-            return;
-        }
-        let old = std::mem::replace(&mut node.output, Output::unseen());
-        if old.value != output.value {
+        let mut kept = std::mem::take(&mut node.output);
+        if kept.value != output.value {
             self.stats.stage(G::stage(&key)).changed += 1;
-            self.mark_readers(&Dependency::Node(key));
         }
-        self.spread(&old, &output);
+        self.keep(key, &mut kept, output);
         if let Some(node) = self.nodes.get_mut(id) {
-            node.output = output;
+            node.output = kept;
         }
     }
 
@@ -206,35 +213,10 @@ impl<G: Graph> Engine<G> {
     }
 
     fn remove_node(&mut self, id: NodeId) {
-        let Some(node) = self.nodes.remove(id) else { return };
+        let Some(mut node) = self.nodes.remove(id) else { return };
         self.stats.stage(G::stage(&node.key)).nodes -= 1;
         self.dependencies.release(id, &node.reads);
         self.heal(&node.key);
-        self.spread(&node.output, &Output::unseen());
-        if node.output.value != G::Value::default() {
-            self.mark_readers(&Dependency::Node(node.key));
-        }
-    }
-
-    /// Applies the difference of a node's two outputs to the graph and to the running delta.
-    fn spread(&mut self, old: &Output<G>, new: &Output<G>) {
-        self.contribute(&old.entries, &new.entries, &old.demands, &new.demands);
-        let find = |puts: &[Put], put: &Put| {
-            puts.binary_search_by(|other| other.key.cmp(&put.key)).ok().map(|place| puts[place].version)
-        };
-        for put in &old.puts {
-            if find(&new.puts, put).is_none() {
-                self.changes.xds.insert(put.key.clone(), None);
-            }
-        }
-        for put in &new.puts {
-            if find(&old.puts, put) != Some(put.version) {
-                self.changes.xds.insert(put.key.clone(), Some(put.clone()));
-            }
-        }
-        if old.report != new.report {
-            let reports = [&old.report, &new.report].into_iter().flatten();
-            self.changes.reports.extend(reports.map(|report| report.key.clone()));
-        }
+        self.keep(node.key, &mut node.output, Output::unseen());
     }
 }

@@ -13,6 +13,14 @@ pub(crate) trait Named {
     fn name(&self) -> &Self::Name;
 }
 
+impl<K: Eq + Hash, V> Named for (K, V) {
+    type Name = K;
+
+    fn name(&self) -> &K {
+        &self.0
+    }
+}
+
 /// Numbers of what is gone are given anew.
 #[derive(Debug)]
 pub(crate) struct Slab<T> {
@@ -34,6 +42,16 @@ impl<T: Named> Slab<T> {
         self.numbers.find(FxBuildHasher.hash_one(name), is_it).copied()
     }
 
+    /// The thing with a name.
+    pub(crate) fn named(&self, name: &T::Name) -> Option<&T> {
+        self.get(self.find(name)?)
+    }
+
+    /// The name of the thing must stay as it is.
+    pub(crate) fn named_mut(&mut self, name: &T::Name) -> Option<&mut T> {
+        self.get_mut(self.find(name)?)
+    }
+
     pub(crate) fn get(&self, number: u32) -> Option<&T> {
         self.things.get(number as usize)?.as_ref()
     }
@@ -52,6 +70,10 @@ impl<T: Named> Slab<T> {
                 number
             }
             None => {
+                // A list that doubles leaves up to half of its room unused.
+                if self.things.len() == self.things.capacity() {
+                    self.things.reserve_exact(self.things.len() / 8 + 16);
+                }
                 self.things.push(Some(thing));
                 u32::try_from(self.things.len() - 1).expect("invariant: fewer than 2^32 things")
             }

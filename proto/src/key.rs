@@ -1,5 +1,6 @@
 //! Names of Kubernetes objects across clusters.
 
+use std::cmp::Ordering;
 use std::fmt;
 use std::ops::Deref;
 use std::sync::Arc;
@@ -68,7 +69,7 @@ impl fmt::Display for Kind {
 pub struct ResourceKey(Arc<ResourceName>);
 
 /// What a [`ResourceKey`] says.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ResourceName {
     /// The cluster the object lives in.
     pub cluster: ClusterId,
@@ -78,6 +79,23 @@ pub struct ResourceName {
     pub namespace: Name,
     /// Its name.
     pub name: Name,
+}
+
+/// Field by field. Neighbours in a sorted map share all but their names, and shared text need not be read.
+impl Ord for ResourceName {
+    fn cmp(&self, other: &Self) -> Ordering {
+        let cmp = |a: &ArcStr, b: &ArcStr| if ArcStr::ptr_eq(a, b) { Ordering::Equal } else { a.cmp(b) };
+        cmp(&self.cluster.0, &other.cluster.0)
+            .then_with(|| cmp(&self.kind.0, &other.kind.0))
+            .then_with(|| cmp(&self.namespace, &other.namespace))
+            .then_with(|| cmp(&self.name, &other.name))
+    }
+}
+
+impl PartialOrd for ResourceName {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
 }
 
 impl Deref for ResourceKey {

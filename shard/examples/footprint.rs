@@ -1,10 +1,12 @@
 //! What routes cost in one process, by part: bytes that stay, allocations and CPU time; then the same for changes.
 //!
 //! `cargo run --release -p shard --example footprint -- [ROUTES [CHANGES]]`. Each route has a host of its own, a
-//! hundred share a Service. No proxy is connected. The log is made in `TMPDIR`, and removed again.
+//! hundred share a Service. No proxy is connected. The log is made in `TMPDIR`, and removed again. Last comes
+//! a cluster of few routes and many endpoints.
 
 use std::alloc::System;
 use std::error::Error;
+use std::path::Path;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -68,6 +70,16 @@ struct Parts {
 }
 
 impl Parts {
+    fn open(dir: &Path) -> Result<Parts, store::Error> {
+        let (tell, _) = tokio::sync::mpsc::unbounded_channel();
+        Ok(Parts {
+            log: SledLog::open(dir)?,
+            engine: Engine::new(Env::default()),
+            distributor: Distributor::new(distribute::Options::default(), Arc::new(NoKeys), tell),
+            costs: ["payloads", "log", "engine", "distributor"].map(|part| (part, Cost::default())),
+        })
+    }
+
     /// Takes events through all parts.
     async fn take(&mut self, make: impl FnOnce() -> Vec<Event>) -> Result<(), store::Error> {
         let [(_, payloads), (_, log), (_, engine), (_, distributor)] = &mut self.costs;
@@ -149,15 +161,27 @@ fn service(number: usize) -> Event {
     event(Kind::SERVICE, &format!("s{number:04}"), 1, rest)
 }
 
-fn slice(number: usize, version: usize) -> Event {
+fn slice(number: usize, version: usize, endpoints: usize) -> Event {
+    let endpoint = |host| {
+        format!(
+            r#"{{"addresses":["10.{}.{}.{host}"],"conditions":{{"ready":true,"serving":true,"terminating":false}},"zone":"eu-west-1a"}}"#,
+            number / 256,
+            number % 256
+        )
+    };
+    let endpoints = (1..=endpoints).map(endpoint).collect::<Vec<_>>().join(",");
     let port = 1024 + version % 60_000;
     let rest = format!(
-        r#""addressType":"IPv4","endpoints":[{{"addresses":["127.0.0.1"],"conditions":{{"ready":true}}}}],"ports":[{{"name":"http","port":{port},"protocol":"TCP"}}]"#
+        r#""addressType":"IPv4","endpoints":[{endpoints}],"ports":[{{"name":"http","port":{port},"protocol":"TCP"}}]"#
     );
     let mut event = event(Kind::ENDPOINT_SLICE, &format!("s{number:04}-1"), version, &rest);
     if let Change::Upsert(json) = &mut event.change {
         let label = format!(r#""labels":{{"kubernetes.io/service-name":"s{number:04}"}},"name":"#);
-        *json = String::from_utf8_lossy(json).replacen(r#""name":"#, &label, 1).into();
+        *json = String::from_utf8_lossy(json)
+            .replacen(r#""name":"#, &label, 1)
+            .into_bytes()
+            .into_boxed_slice()
+            .into();
     }
     event
 }
@@ -181,16 +205,10 @@ async fn main() -> Result<(), Box<dyn Error>> {
     let routes = args.next().unwrap_or(Ok(10_000))?;
     let changes = args.next().unwrap_or(Ok(2000))?;
     let dir = tempfile::tempdir()?;
-    let (tell, _feedback) = tokio::sync::mpsc::unbounded_channel();
-    let mut parts = Parts {
-        log: SledLog::open(dir.path())?,
-        engine: Engine::new(Env::default()),
-        distributor: Distributor::new(distribute::Options::default(), Arc::new(NoKeys), tell),
-        costs: ["payloads", "log", "engine", "distributor"].map(|part| (part, Cost::default())),
-    };
+    let mut parts = Parts::open(&dir.path().join("routes"))?;
     let services = routes.div_ceil(ROUTES_OF_A_SERVICE);
     parts.take(gateway).await?;
-    parts.take(|| (0..services).flat_map(|number| [service(number), slice(number, 1)]).collect()).await?;
+    parts.take(|| (0..services).flat_map(|number| [service(number), slice(number, 1, 1)]).collect()).await?;
     for first in (0..routes).step_by(BATCH) {
         parts.take(|| (first..routes.min(first + BATCH)).map(|number| route(number, 1)).collect()).await?;
     }
@@ -202,12 +220,27 @@ async fn main() -> Result<(), Box<dyn Error>> {
         return Ok(());
     }
     for change in 0..changes {
-        parts.take(|| vec![slice(change % services, change + 2)]).await?;
+        parts.take(|| vec![slice(change % services, change + 2, 1)]).await?;
     }
     parts.print("a change of endpoints", changes);
     for change in 0..changes {
         parts.take(|| vec![route(change * 7919 % routes, change + 2)]).await?;
     }
     parts.print("a change of a route", changes);
+    drop(parts);
+    Ok(cluster(Parts::open(&dir.path().join("cluster"))?).await?)
+}
+
+/// Services with a route each, and their endpoints.
+async fn cluster(mut parts: Parts) -> Result<(), store::Error> {
+    const SERVICES: usize = 300;
+    const ENDPOINTS: usize = 4000;
+    let objects = |number| {
+        let endpoints = (ENDPOINTS + number) / SERVICES;
+        [service(number), slice(number, 1, endpoints), route(number * ROUTES_OF_A_SERVICE, 1)]
+    };
+    parts.take(gateway).await?;
+    parts.take(|| (0..SERVICES).flat_map(objects).collect()).await?;
+    parts.print(&format!("each of {ENDPOINTS} endpoints"), ENDPOINTS);
     Ok(())
 }

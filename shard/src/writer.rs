@@ -69,12 +69,12 @@ impl<T: Told> Writer<T> {
 
     /// Appends in parts until all of it is there; `None` if nothing is left to append. A log holds all that
     /// one append touches in memory, and a first listing can be the whole cluster.
-    async fn append(&self, mut events: Vec<Event>) -> Option<Batch> {
+    async fn append(&self, events: Vec<Event>) -> Option<Batch> {
         let mut last = None;
         let mut appended = Vec::with_capacity(events.len());
-        while !events.is_empty() {
-            let rest = events.split_off(events.len().min(APPEND));
-            let mut part = std::mem::replace(&mut events, rest);
+        let mut events = events.into_iter().peekable();
+        while events.peek().is_some() {
+            let mut part = events.by_ref().take(APPEND).collect();
             last = self.append_part(&mut part).await.or(last);
             appended.append(&mut part);
         }

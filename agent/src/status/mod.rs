@@ -13,10 +13,10 @@ mod transitions;
 pub(crate) mod view;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use ingest::SourceFault;
-use proto::{ArcStr, Base, Blame, Delta, Feedback, LogId, ObjectStatus, ResourceKey, Revision};
+use proto::{ArcStr, Base, Blame, Delta, Feedback, LogId, ObjectStatus, Pool, ResourceKey, Revision};
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 use tokio::sync::watch;
@@ -56,6 +56,8 @@ struct Inner {
     log_error: Option<String>,
     state_directory: Option<String>,
     objects: BTreeMap<ResourceKey, Entry>,
+    /// The statuses of `objects`.
+    pool: Pool<ObjectStatus>,
     /// Gateways that are ours and valid: each gets proxies.
     accepted: BTreeSet<ResourceKey>,
     gateways: BTreeMap<ResourceKey, Gateway>,
@@ -75,7 +77,7 @@ struct Inner {
 }
 
 struct Entry {
-    status: ObjectStatus,
+    status: Arc<ObjectStatus>,
     times: Transitions,
     /// Gateways and ListenerSets: the revision that a proxy must ACK before it is programmed.
     needs: Revision,

@@ -55,7 +55,9 @@ impl Inner {
         let Some(status) = &report.status else {
             self.note(key);
             self.belong(key, None);
-            self.objects.remove(key);
+            if let Some(entry) = self.objects.remove(key) {
+                self.pool.release(entry.status);
+            }
             self.accepted.remove(key);
             self.programmed_changed |= self.refusals.remove(key).is_some();
             self.note_programmed(key);
@@ -82,17 +84,18 @@ impl Inner {
             }
         };
         self.belong(key, status.gateway.as_ref());
+        let status = self.pool.share(status);
         let mut sets_too = false;
         match self.objects.get_mut(key) {
             Some(entry) => {
-                if !differs_in_routes_only(&entry.status, status) {
+                if !differs_in_routes_only(&entry.status, &status) {
                     entry.needs = touched;
                     sets_too = true;
                 }
-                entry.status = status.clone();
+                self.pool.release(std::mem::replace(&mut entry.status, status));
             }
             None => {
-                let entry = Entry { status: status.clone(), times: Transitions::default(), needs: touched };
+                let entry = Entry { status, times: Transitions::default(), needs: touched };
                 self.objects.insert(key.clone(), entry);
                 sets_too = true;
             }

@@ -54,11 +54,10 @@ impl Directory {
     /// Splits or merges after something with this hash came, went or changed its weight; true if the leaves
     /// changed.
     pub(super) fn refit(&mut self, hash: u32, limit: usize, load: impl Fn(Leaf) -> Load) -> bool {
-        let mut leaf = self.find(hash);
-        if !load(leaf).fits(leaf, limit) {
-            self.split(leaf, limit, &load);
+        if self.grow(hash, limit, &load) {
             return true;
         }
+        let mut leaf = self.find(hash);
         let mut changed = false;
         while let Some(whole) = leaf.whole() {
             let both = whole.halves().iter().all(|half| self.0.get(&half.start) == Some(&half.depth));
@@ -70,6 +69,16 @@ impl Directory {
             (leaf, changed) = (whole, true);
         }
         changed
+    }
+
+    /// As [`Directory::refit`] after something came or gained weight, when nothing can merge.
+    pub(super) fn grow(&mut self, hash: u32, limit: usize, load: impl Fn(Leaf) -> Load) -> bool {
+        let leaf = self.find(hash);
+        let fits = load(leaf).fits(leaf, limit);
+        if !fits {
+            self.split(leaf, limit, &load);
+        }
+        !fits
     }
 
     fn split(&mut self, leaf: Leaf, limit: usize, load: &impl Fn(Leaf) -> Load) {

@@ -1,7 +1,7 @@
 //! The virtual hosts of a listener: what each of them serves, put together from the objects' routes.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
 use std::ops::Bound;
 
 use bytes::Bytes;
@@ -59,9 +59,13 @@ pub(super) struct Touch {
     pub(super) paths: Vec<PathKey>,
 }
 
-/// The domains, by their characters from the end: what a wildcard covers follows it.
+/// The domains of a listener.
 #[derive(Debug, Default)]
-pub(super) struct Hosts(BTreeMap<Vec<u8>, (ArcStr, Host)>);
+pub(super) struct Hosts {
+    by_domain: HashMap<ArcStr, Box<Host>>,
+    /// By their characters from the end: what a wildcard covers follows it.
+    order: BTreeMap<Box<[u8]>, ArcStr>,
+}
 
 impl Hosts {
     /// Puts what a piece now serves in place of what it served before.
@@ -73,8 +77,10 @@ impl Hosts {
         after: Option<&Content>,
     ) -> Touch {
         let mut touch = Touch::default();
-        let key = reversed(domain);
-        let (_, host) = self.0.entry(key.clone()).or_insert_with(|| (domain.clone(), Host::default()));
+        let host = self.by_domain.entry(domain.clone()).or_insert_with(|| {
+            self.order.insert(reversed(domain).into(), domain.clone());
+            Box::default()
+        });
         if route.is_empty() {
             host.header = after.map(header);
             touch.all = true;
@@ -105,7 +111,8 @@ impl Hosts {
             }
         }
         if host.header.is_none() && host.general.is_empty() && host.by_path.is_empty() {
-            self.0.remove(&key);
+            self.by_domain.remove(domain);
+            self.order.remove(reversed(domain).as_slice());
         }
         touch
     }
@@ -117,7 +124,7 @@ impl Hosts {
 
     /// Domains of all virtual hosts, in the order in which they are encoded.
     pub(super) fn served(&self) -> impl Iterator<Item = &ArcStr> {
-        self.0.values().filter(|(_, host)| host.header.is_some()).map(|(domain, _)| domain)
+        self.order.values().filter(|domain| self.is_served(domain))
     }
 
     /// Virtual hosts that have the routes of a domain, itself included.
@@ -138,15 +145,14 @@ impl Hosts {
 
     /// Virtual hosts that have the routes of a wildcard, which begins so from its end.
     fn covered<'a>(&'a self, domain: &'a str, first: &'a [u8]) -> impl Iterator<Item = &'a ArcStr> {
-        let covered = self.0.range::<[u8], _>((Bound::Included(first), Bound::Unbounded));
-        covered
-            .take_while(move |(key, _)| key.starts_with(first))
-            .filter(move |(_, (narrow, host))| match &host.header {
-                Some(_) if *narrow == domain => true,
+        let covered = self.order.range::<[u8], _>((Bound::Included(first), Bound::Unbounded));
+        covered.take_while(move |(key, _)| key.starts_with(first)).map(|(_, narrow)| narrow).filter(
+            move |narrow| match self.get(narrow).and_then(|host| host.header.as_ref()) {
+                Some(_) if **narrow == domain => true,
                 Some((_, Some(up_to))) => covers(up_to, domain),
                 _ => false,
-            })
-            .map(|(_, (narrow, _))| narrow)
+            },
+        )
     }
 
     /// Number of routes of a virtual host.
@@ -222,25 +228,25 @@ impl Hosts {
     }
 
     fn get(&self, domain: &str) -> Option<&Host> {
-        self.0.get(reversed(domain).as_slice()).map(|(_, host)| host)
+        self.by_domain.get(domain).map(Box::as_ref)
     }
 
+    /// A domain and the wider ones that it falls through to, narrow to wide.
     fn level_hosts(&self, domain: &str) -> Vec<(&ArcStr, &Host)> {
-        let mut key = reversed(domain);
-        let Some((name, host)) = self.0.get(key.as_slice()) else { return Vec::new() };
+        let level = |domain: &str| self.by_domain.get_key_value(domain).map(|(name, host)| (name, &**host));
+        let Some((name, host)) = level(domain) else { return Vec::new() };
         let mut levels = vec![(name, host)];
         let Some((_, Some(up_to))) = &host.header else { return levels };
-        if key.ends_with(b".*") {
-            key.truncate(key.len() - 2);
-        }
-        // The wider domains, narrow to wide: from the end, what is left before a dot, then a `*`.
+        let mut rest = domain.strip_prefix("*.").unwrap_or(domain);
+        let mut wider = String::with_capacity(domain.len() + 1);
         let mut at_end = up_to == name;
         while !at_end {
-            key.truncate(key.iter().rposition(|&byte| byte == b'.').map_or(0, |dot| dot + 1));
-            key.push(b'*');
-            levels.extend(self.0.get(key.as_slice()).map(|(name, host)| (name, host)));
-            at_end = key.len() == 1 || key.len() == up_to.len();
-            key.truncate(key.len().saturating_sub(2));
+            let suffix = rest.find('.').map_or("", |dot| &rest[dot..]);
+            wider.clear();
+            wider.extend(["*", suffix]);
+            levels.extend(level(&wider));
+            at_end = suffix.is_empty() || wider.len() == up_to.len();
+            rest = suffix.get(1..).unwrap_or_default();
         }
         levels
     }

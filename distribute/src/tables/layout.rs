@@ -86,8 +86,8 @@ impl Layout {
     ) {
         let served = hosts.is_served(domain);
         let count = if served { hosts.count(domain) } else { 0 };
-        let (paths, differ) = hosts.paths(domain);
-        let is_big = served && differ && paths > limit;
+        let (paths, differ) = if count > limit { hosts.paths(domain) } else { (0, false) };
+        let is_big = differ && paths > limit;
         if is_big {
             self.update_big(touch, Routes { hosts, domain, limit }, changes);
         } else {
@@ -264,11 +264,16 @@ impl Ring {
         }
         self.weight = self.weight + weight.unwrap_or(0) - before.unwrap_or(0);
         let members = &self.members;
-        self.directory.refit(hash, limit, |leaf| {
+        let load = |leaf| {
             let mut load = Load::default();
             range(members, leaf).for_each(|((hash, _), weight)| load.add(*hash, *weight));
             load
-        })
+        };
+        if weight > before {
+            self.directory.grow(hash, limit, load)
+        } else {
+            self.directory.refit(hash, limit, load)
+        }
     }
 
     fn domains(&self, leaf: Leaf) -> impl Iterator<Item = ArcStr> {

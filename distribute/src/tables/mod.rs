@@ -12,12 +12,12 @@ mod small_map;
 mod version;
 mod whole;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
 use bytes::Bytes;
 use proto::{ArcStr, ContentHash};
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::piece::{Content, Piece, Verdict};
 pub(crate) use encode::scope as encode_scope;
@@ -34,7 +34,7 @@ const FEW: usize = 16;
 
 /// A piece of a listener's routes: domain and object; the virtual host itself has no object, what all
 /// tables begin with no domain either.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub(crate) struct PieceId {
     pub(crate) domain: ArcStr,
     pub(crate) route: ArcStr,
@@ -59,7 +59,8 @@ pub(crate) struct RouteTables {
     name: ArcStr,
     /// Routes that a table has at the most, if it can be split.
     limit: usize,
-    pieces: BTreeMap<PieceId, Piece>,
+    /// Boxed, because up to half of a map's room is unused.
+    pieces: HashMap<PieceId, Box<Piece>>,
     unproven: BTreeSet<PieceId>,
     /// Pieces of which nothing is served.
     left_out: BTreeSet<PieceId>,
@@ -80,7 +81,7 @@ impl RouteTables {
         let mut tables = RouteTables {
             name,
             limit,
-            pieces: BTreeMap::new(),
+            pieces: HashMap::new(),
             unproven: BTreeSet::new(),
             left_out: BTreeSet::new(),
             hosts: Hosts::default(),
@@ -137,13 +138,13 @@ impl RouteTables {
         self.tables.get(self.ids.get(table)?)?.made.as_ref()
     }
 
-    /// All pieces.
+    /// All pieces, in no order.
     pub(crate) fn piece_ids(&self) -> impl Iterator<Item = &PieceId> {
         self.pieces.keys()
     }
 
     pub(crate) fn piece(&self, id: &PieceId) -> Option<&Piece> {
-        self.pieces.get(id)
+        self.pieces.get(id).map(Box::as_ref)
     }
 
     /// Pieces of a table that no proxy has judged.
@@ -207,7 +208,7 @@ impl RouteTables {
         let piece = Piece::new(content, seq);
         self.take_over(&id, None, piece.served());
         self.unproven.insert(id.clone());
-        self.pieces.insert(id, piece);
+        self.pieces.insert(id, Box::new(piece));
     }
 
     /// Removes a piece and returns it; what is served may have changed.
@@ -216,7 +217,7 @@ impl RouteTables {
         self.take_over(id, piece.served(), None);
         self.unproven.remove(id);
         self.left_out.remove(id);
-        Some(piece)
+        Some(*piece)
     }
 
     /// Changes a piece; true if what is served changed, which then is change number `seq`.
@@ -257,8 +258,9 @@ impl RouteTables {
         if all {
             changes.dirty.extend(self.tables.keys().filter(|id| **id != TableId::Whole).cloned());
         }
+        let domains = hosts.keys().collect();
         for id in changes.dirty {
-            if !self.refresh(&id, &hosts, seq) {
+            if !self.refresh(&id, &domains, seq) {
                 continue;
             }
             touched.extend(self.tables.get(&id).map(|table| table.name.clone()));
@@ -296,13 +298,13 @@ impl RouteTables {
 
     /// The virtual hosts that the changes concern: a wide domain's routes are in those of all narrower ones.
     fn spread(&mut self) -> BTreeMap<ArcStr, Touch> {
-        let mut hosts: BTreeMap<ArcStr, Touch> = BTreeMap::new();
-        for (domain, touch) in std::mem::take(&mut self.touched) {
-            for host in self.hosts.with_routes_of(&domain) {
+        let mut hosts = std::mem::take(&mut self.touched);
+        let wide = hosts.iter().filter(|(domain, _)| domain.starts_with('*'));
+        let wide: Vec<_> = wide.map(|(domain, touch)| (domain.clone(), touch.clone())).collect();
+        for (domain, touch) in wide {
+            for host in self.hosts.with_routes_of(&domain).into_iter().filter(|host| *host != domain) {
                 hosts.entry(host).or_default().merge(&touch);
             }
-            // Also if it is gone.
-            hosts.entry(domain).or_default().merge(&touch);
         }
         hosts
     }
@@ -334,7 +336,7 @@ impl RouteTables {
     }
 
     /// Makes a table anew after changes of these virtual hosts; true if it is another than before.
-    fn refresh(&mut self, id: &TableId, touched: &BTreeMap<ArcStr, Touch>, seq: u64) -> bool {
+    fn refresh(&mut self, id: &TableId, touched: &FxHashSet<&ArcStr>, seq: u64) -> bool {
         let made = self.header().map(|header| Arc::new(self.make(id, &header.body, touched)));
         let version = made.as_ref().map(|made| made.version);
         let Some(table) = self.tables.get_mut(id) else { return false };
@@ -361,12 +363,12 @@ impl RouteTables {
         changed
     }
 
-    fn make(&self, id: &TableId, header: &[u8], touched: &BTreeMap<ArcStr, Touch>) -> TableVersion {
+    fn make(&self, id: &TableId, header: &[u8], touched: &FxHashSet<&ArcStr>) -> TableVersion {
         let part = Layout::part(id);
         let before = self.tables.get(id).and_then(|table| table.made.as_ref());
         // The virtual hosts that stay as they are, in the order in which they come.
         let stay = before.into_iter().flat_map(|table| table.routed());
-        let mut stay = stay.filter(|(domain, _)| !touched.contains_key(domain)).peekable();
+        let mut stay = stay.filter(|(domain, _)| !touched.contains(domain)).peekable();
         let host = |domain: ArcStr| {
             let step = self.layout.step(id, &domain, &self.name);
             if let Some((_, host)) = stay.next_if(|(other, _)| *other == domain)

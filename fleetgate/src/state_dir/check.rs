@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use agent::Statuses;
 
-const EACH: Duration = Duration::from_secs(2);
+const EACH: Duration = Duration::from_secs(5);
 /// Written and removed each time.
 const PROBE: &str = "probe";
 

@@ -252,7 +252,7 @@ impl Tree {
             self.claims.entry(key.clone()).or_insert_with(|| Vec::with_capacity(1)).push(claim);
             pass.dirty.insert(key.clone());
             let content = Content { file: path.clone(), document: id, item, payload, private_key };
-            pass.contents.entry(key).or_default().push(content);
+            pass.contents.entry(key).or_insert_with(|| Vec::with_capacity(1)).push(content);
         }
         if orphans.is_empty() {
             return;

@@ -96,6 +96,17 @@ fn objects_are_trimmed() {
     assert_eq!(route.get("status"), None);
 }
 
+#[test]
+fn an_endpoint_loses_its_pod_and_its_node() {
+    let slice = payload(
+        "apiVersion: discovery.k8s.io/v1\nkind: EndpointSlice\nmetadata: {name: a}\nendpoints:\n- {addresses: [1.2.3.4], conditions: {ready: true}, zone: z, nodeName: m, targetRef: {kind: Pod, name: p}}\n",
+    );
+    assert_eq!(
+        slice["endpoints"],
+        json!([{"addresses": ["1.2.3.4"], "conditions": {"ready": true}, "zone": "z"}])
+    );
+}
+
 /// Serde quotes what has the wrong type.
 #[test]
 fn a_key_in_a_field_of_the_wrong_type_is_not_quoted() {

@@ -9,6 +9,9 @@ use super::authorities;
 /// Metadata that is read, where more than names is.
 const METADATA: [&str; 5] = ["name", "namespace", "labels", "annotations", "creationTimestamp"];
 
+/// Fields of an endpoint that nobody reads. They are more than half of an EndpointSlice.
+const UNREAD: [&str; 3] = ["targetRef", "nodeName", "deprecatedTopology"];
+
 /// Drops what a file cannot know or an event must not carry.
 pub(super) fn metadata(metadata: &mut Map<String, Value>, kind: &Kind) {
     let (fields, read) = match kind.row().map(|row| row.metadata) {
@@ -33,6 +36,13 @@ pub(super) fn trim(map: &mut Map<String, Value>, kind: &Kind) {
         && balancer.as_object().is_some_and(|fields| !fields.is_empty())
     {
         map.insert("status".to_owned(), serde_json::json!({ "loadBalancer": balancer }));
+    }
+    if *kind == Kind::ENDPOINT_SLICE
+        && let Some(Value::Array(endpoints)) = map.get_mut("endpoints")
+    {
+        for endpoint in endpoints.iter_mut().filter_map(Value::as_object_mut) {
+            endpoint.retain(|field, _| !UNREAD.contains(&field.as_str()));
+        }
     }
     if *kind == Kind::CONFIG_MAP {
         authorities::config_map(map);

@@ -25,8 +25,8 @@ use crate::{Error, LogId, log::random_identity, retention::Floor};
 
 /// Pages that sled keeps in memory: enough for the index of ten thousand objects.
 const CACHE_BYTES: u64 = 4 << 20;
-/// How often sled tidies its file, in the background.
-const TIDY_MILLIS: u64 = 1000;
+/// How often sled tidies its file, in the background. It syncs the file each time, also when idle.
+const TIDY_MILLIS: u64 = 5000;
 /// Free space below which nothing is written. sled tidies its file into it in the background, and once a
 /// write of its own fails it refuses all others.
 const RESERVE_BYTES: u64 = 16 << 20;

@@ -74,7 +74,7 @@ fn attach(
         return None;
     }
     let namespace = parent.namespace.clone().unwrap_or_else(|| route.namespace.clone());
-    let owner = route.sibling(kind, namespace, parent.name.clone());
+    let owner = cx.shared(route.sibling(kind, namespace, parent.name.clone()));
     let gateway = match owner.kind == Kind::LISTENER_SET {
         true => listener_set::gateway_of(&owner, cx),
         false => Some(owner.clone()),

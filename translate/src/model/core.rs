@@ -83,7 +83,7 @@ pub(crate) struct EndpointSlice {
     #[serde(default)]
     pub(crate) address_type: ArcStr,
     #[serde(default, deserialize_with = "null_is_empty")]
-    pub(crate) endpoints: Vec<Endpoint>,
+    pub(crate) endpoints: Box<[Endpoint]>,
     #[serde(default, deserialize_with = "null_is_empty")]
     pub(crate) ports: Vec<EndpointPort>,
 }
@@ -98,7 +98,7 @@ impl EndpointSlice {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub(crate) struct Endpoint {
     #[serde(default, deserialize_with = "null_is_empty")]
-    pub(crate) addresses: Vec<ArcStr>,
+    pub(crate) addresses: Box<[ArcStr]>,
     #[serde(default)]
     pub(crate) conditions: EndpointConditions,
 }

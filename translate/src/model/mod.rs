@@ -163,6 +163,10 @@ models!(decoded);
 
 /// Decodes the JSON of an object of a known kind.
 pub(crate) fn parse<M: DeserializeOwned>(key: &ResourceKey, json: &[u8]) -> Result<M, Fault> {
+    // Tracking the path allocates for each field, and only a fault needs it.
+    if let Ok(model) = serde_json::from_slice(json) {
+        return Ok(model);
+    }
     let mut deserializer = serde_json::Deserializer::from_slice(json);
     serde_path_to_error::deserialize(&mut deserializer).map_err(|error| {
         let path = error.path().to_string();
