@@ -43,7 +43,7 @@ impl Prepared {
     }
 
     /// The record for a revision. The revision is part of the checksum, so a record that turns up at
-    /// another one is told.
+    /// another one is noticed.
     pub(crate) fn record(&self, revision: Revision) -> Vec<u8> {
         let mut record = Vec::with_capacity(HEADER + self.envelope.len());
         record.extend_from_slice(&xxh3_64_with_seed(&self.envelope, revision.0).to_be_bytes());

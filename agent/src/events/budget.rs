@@ -1,4 +1,4 @@
-//! How many Events may be told: of one object, and in all. What is beyond is counted and not told: the statuses have it.
+//! How many Events may be written: of one object, and in all. The rest is only counted: the statuses have it.
 
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
@@ -43,7 +43,7 @@ pub(super) struct Budget {
 }
 
 impl Budget {
-    /// True if one more may be told of an object; it counts from then on.
+    /// True if one more may be written for an object; it counts from then on.
     pub(super) fn take(&mut self, key: &ResourceKey, now: Instant) -> bool {
         if self.each.len() >= OBJECTS {
             self.each.retain(|_, bucket| bucket.full_at.is_some_and(|full| full > now));

@@ -73,7 +73,7 @@ impl Shown<'_> {
 }
 
 impl Told {
-    /// What the API server's copy of a status says, so that a start tells nothing that was told before.
+    /// What the API server's copy of a status says, so that a start repeats no Event.
     pub(super) fn of_server(status: &Value, controller: &str) -> Told {
         let mut told = Told::default();
         let list = |of: &Value, field: &str| of[field].as_array().cloned().unwrap_or_default();
@@ -104,7 +104,7 @@ impl Told {
         told
     }
 
-    /// Takes over a new status; what is to be told of it.
+    /// Takes over a new status; returns what to report.
     pub(super) fn take(&mut self, status: &ObjectStatus) -> Vec<Note> {
         let (mut now, mut notes) = (Told::default(), Vec::new());
         let mut add = |place: &str, conditions: &[proto::Condition]| {
@@ -119,7 +119,7 @@ impl Told {
                 let (key, wrong) = (shown.key(), shown.wrong());
                 let before = self.0.get(&key).copied();
                 if !shown.is_told() {
-                    // What was told last still counts.
+                    // The last Event still counts.
                     now.0.extend(before.map(|before| (key, before)));
                     continue;
                 }

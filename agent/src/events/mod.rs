@@ -75,7 +75,7 @@ impl Reporter {
                 reason: "LeaderElection".to_owned(),
                 text: format!("{identity} leads: it writes statuses and deploys proxies"),
             };
-            // A full queue is told of by who fills it.
+            // The sender reports a full queue.
             let _ = sender.try_send(writer::Told { regarding: lead, note });
             drop(sender);
             writer.run(receiver).await;

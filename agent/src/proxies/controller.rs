@@ -144,7 +144,7 @@ impl State {
         self.all_listed() && self.due.under_way() < AT_A_TIME
     }
 
-    /// Once: from then on each Gateway that moves away is told of.
+    /// Once: from then on the controller learns of each Gateway that moves away.
     fn prune(&mut self) {
         if !self.prune || !self.all_listed() {
             return;

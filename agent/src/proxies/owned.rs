@@ -156,7 +156,7 @@ pub(super) fn places(namespaces: &[String]) -> impl Iterator<Item = Place> {
 /// From the watches to the controller.
 pub(super) enum Told {
     Change(Change),
-    /// All that there is in a place has been told.
+    /// The listing of a place is complete.
     Listed(Place),
 }
 

@@ -2,7 +2,7 @@
 //! should have, and what they refuse. A proxy is connected to one replica only, and another one may write the
 //! Gateway's status.
 //!
-//! What proxies have made true is told as hashes of statuses: replicas translate alike, so equal hashes speak of equal
+//! What proxies have made true travels as hashes of statuses: replicas translate alike, so equal hashes speak of equal
 //! configurations. All the rest is asked of each when somebody wants to see it (`peers`).
 
 mod parts;
@@ -169,7 +169,7 @@ fn silent(told: &BTreeMap<String, Told>) -> Vec<String> {
     told.iter().filter(|(_, one)| is_silent(one)).map(|(name, _)| name.clone()).collect()
 }
 
-/// Whom to ask, and where. What is told of an address by one that was there before counts no more.
+/// Whom to ask, and where. What an earlier replica at the same address said counts no more.
 fn addresses<'a>(told: impl Iterator<Item = &'a Told>, own: SocketAddr) -> Addresses {
     let mut all: Vec<&Told> = told.filter(|told| told.address != Some(own)).collect();
     all.sort_by_key(|told| (told.address, std::cmp::Reverse(told.at)));

@@ -16,9 +16,9 @@ use crate::status::{Refused, Statuses};
 
 /// Bytes of what is refused that the first Lease has room for: an object's annotations end at 256 KiB.
 const REFUSED_BYTES: usize = 64 << 10;
-/// Bytes of what a proxy said that are told.
+/// Bytes of a proxy's message that other replicas get.
 const MESSAGE_BYTES: usize = 512;
-/// Changes that come close together are told together.
+/// Changes that come close together are written together.
 const SETTLE: Duration = Duration::from_millis(50);
 /// How long the end of a process may wait for its Lease to go.
 const PATIENCE: Duration = Duration::from_secs(2);
@@ -233,7 +233,7 @@ mod tests {
         (0..count).map(|number| (key(number), u64::MAX - number as u64)).collect()
     }
 
-    /// With ten thousand Gateways, too many for one object, all are told; a change is one Lease besides the first, and one
+    /// With ten thousand Gateways, too many for one object, all arrive; a change is one Lease besides the first, and one
     /// that leads leaves nothing behind.
     #[tokio::test]
     async fn a_large_fleet_is_told_in_leases_that_an_api_server_takes() {

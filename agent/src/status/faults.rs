@@ -1,7 +1,7 @@
 //! All that is wrong, each logged once: when it comes and when it is mended.
 //!
 //! To say where a fault is, its file is read: on a thread of its own, so that no edit waits for it, and once for
-//! all faults that came meanwhile. Of one object, and at one time, only so many are told.
+//! all faults that came meanwhile. Of one object, and at one time, only so many are logged.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -19,7 +19,7 @@ pub type Field = (ResourceKey, String);
 /// Finds the files and lines of fields.
 pub type Locate = dyn Fn(&[Field]) -> Vec<Option<(PathBuf, usize)>> + Send + Sync;
 
-/// Faults of one object that are told; the others are counted.
+/// Faults of one object that are logged; the others are counted.
 const MOST: usize = 20;
 /// Faults whose places are looked for when somebody asks for all.
 const MOST_PLACES: usize = 1000;

@@ -42,7 +42,7 @@ struct Nack {
 }
 
 impl Gateway {
-    /// One whose proxies are told of it from a revision on.
+    /// One whose proxies learn of it from a revision on.
     pub(super) fn served_from(revision: Revision) -> Gateway {
         Gateway { touched: revision, ..Gateway::default() }
     }

@@ -335,7 +335,7 @@ impl RouteTables {
         self.tables.insert(id, Table { name, version: None, made: None, body: None, seq: 0 });
     }
 
-    /// Makes a table anew after changes of these virtual hosts; true if it is another than before.
+    /// Makes a table anew after changes of these virtual hosts; true if it changed.
     fn refresh(&mut self, id: &TableId, touched: &FxHashSet<&ArcStr>, seq: u64) -> bool {
         let made = self.header().map(|header| Arc::new(self.make(id, &header.body, touched)));
         let version = made.as_ref().map(|made| made.version);
@@ -347,7 +347,7 @@ impl RouteTables {
         changed
     }
 
-    /// Takes virtual hosts into the table that has all of them; true if it is another than before.
+    /// Takes virtual hosts into the table that has all of them; true if it changed.
     fn refresh_whole<'a>(&mut self, domains: impl Iterator<Item = &'a ArcStr>, seq: u64) -> bool {
         let Some(whole) = &mut self.whole else { return false };
         for domain in domains {

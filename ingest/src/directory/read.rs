@@ -7,7 +7,7 @@ use std::path::Path;
 
 use crate::Limits;
 
-/// What tells that a file is another than the one read last.
+/// Shows whether a file differs from the one read last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Stamp {
     device: u64,

@@ -14,7 +14,7 @@ pub(crate) enum Writing {
     Remove,
     /// A request gets what the authorization server answered.
     Copy,
-    /// The authorization server is told that of the request.
+    /// The authorization server learns that of the request.
     Tell,
 }
 

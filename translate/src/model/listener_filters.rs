@@ -39,7 +39,7 @@ pub(crate) struct ExternalAuth {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub(crate) struct GrpcAuth {
-    /// Headers of the request that the server is told; all, if there are none.
+    /// Headers of the request that the server gets; all, if there are none.
     pub(crate) allowed_headers: Vec<ArcStr>,
 }
 
@@ -48,7 +48,7 @@ pub(crate) struct GrpcAuth {
 pub(crate) struct HttpAuth {
     /// Put before the request's path.
     pub(crate) path: ArcStr,
-    /// Headers of the request that the server is told besides those that it always is.
+    /// Headers of the request that the server gets besides those that it always gets.
     pub(crate) allowed_headers: Vec<ArcStr>,
     /// Headers of the server's answer that go into the request; all, if there are none.
     pub(crate) allowed_response_headers: Vec<ArcStr>,
@@ -57,6 +57,6 @@ pub(crate) struct HttpAuth {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub(crate) struct ForwardBody {
-    /// Bytes of the body that the server is told; 0 for none.
+    /// Bytes of the body that the server gets; 0 for none.
     pub(crate) max_size: u32,
 }

@@ -70,7 +70,7 @@ fn target(owner: &ResourceKey, reference: &Reference) -> ResourceKey {
     owner.sibling(kind, reference.namespace.clone().unwrap_or(here), reference.name.clone())
 }
 
-/// Checks one object; the grant comes before existence, so that nothing is told about objects of other
+/// Checks one object; the grant comes before existence, so that nothing leaks about objects of other
 /// namespaces.
 fn check(cx: &mut Cx<'_>, owner: &ResourceKey, target: &ResourceKey, field: String) -> Result<(), Flaw> {
     if target.kind == Kind::CLUSTER_TRUST_BUNDLE {

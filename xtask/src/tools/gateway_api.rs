@@ -59,7 +59,7 @@ fn folder(version: &str) -> PathBuf {
     root().join(".tools").join(format!("gateway-api-{version}"))
 }
 
-/// The module that requires a version: of another one than the pinned a made one, with no checksums of ours.
+/// The module that requires a version: generated, without checksums of ours, unless it is the pinned version.
 fn module(version: &str) -> Outcome<PathBuf> {
     if version == GATEWAY_API_VERSION {
         return Ok(pins("."));

@@ -7,7 +7,7 @@ use crate::command::command;
 use crate::{Outcome, root};
 
 const KUBERNETES: &str = "kubernetes-1.37.2";
-/// What a release is told to say of itself; charts look at it.
+/// What a release says of itself; charts look at it.
 const KUBERNETES_VERSION: &str = "-X k8s.io/component-base/version.gitVersion=v1.37.2 \
     -X k8s.io/component-base/version.gitMajor=1 -X k8s.io/component-base/version.gitMinor=37";
 const ETCD: &str = "etcd-3.6.6";

@@ -50,7 +50,7 @@ struct Shared {
     /// Watches that are open, by what they are about.
     watches: Mutex<BTreeMap<String, usize>>,
     writes: Mutex<Vec<String>>,
-    /// How often a watch was told that its version is gone.
+    /// How often a watch learned that its version is gone.
     gone: AtomicUsize,
 }
 
@@ -103,7 +103,7 @@ impl ApiProxy {
         std::mem::take(&mut *self.shared.writes.lock().unwrap())
     }
 
-    /// How often a watch was told that its version is gone.
+    /// How often a watch learned that its version is gone.
     pub(crate) fn gone(&self) -> usize {
         self.shared.gone.load(Ordering::Relaxed)
     }

@@ -276,7 +276,7 @@ impl World {
         }
     }
 
-    /// A new server has to try hosts apart at Envoys that stayed, and is not told which is bad.
+    /// A new server has to try hosts apart at Envoys that stayed, and does not learn which is bad.
     fn expect_gaps(&mut self, at: impl Fn(&Envoy) -> bool) {
         for proxy in self.proxies.iter_mut().filter(|proxy| at(&proxy.envoy)) {
             proxy.live.retain(|thing, _| !thing.is_in_table());
