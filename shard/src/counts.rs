@@ -50,16 +50,12 @@ impl Stages {
             if counts.dirty == 0 {
                 continue;
             }
-            let new = || {
-                (
-                    metrics::gauge!("fleetgate_nodes", "partition" => partition.0.to_string(), "stage" => stage),
-                    0.0,
-                )
-            };
+            let labels = [("partition", partition.0.to_string()), ("stage", stage.to_owned())];
+            let new = || (metrics::gauge!("fleetgate_nodes", &labels), 0.0);
             let (gauge, share) = self.0.entry(stage).or_insert_with(new);
             gauge.increment(counts.nodes as f64 - std::mem::replace(share, counts.nodes as f64));
-            metrics::counter!("fleetgate_nodes_dirty_total", "stage" => stage).increment(counts.dirty as u64);
-            metrics::counter!("fleetgate_nodes_recomputed_total", "stage" => stage)
+            metrics::counter!("fleetgate_nodes_dirty_total", &labels).increment(counts.dirty as u64);
+            metrics::counter!("fleetgate_nodes_recomputed_total", &labels)
                 .increment(counts.recomputed as u64);
             if counts.failed > 0 {
                 metrics::counter!("fleetgate_translator_panics_total", "stage" => stage)
