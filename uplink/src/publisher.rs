@@ -78,7 +78,8 @@ impl Publisher {
         let epoch =
             Epoch(there.iter().map(|event| event.epoch.0).max().unwrap_or_default().saturating_add(1));
         let mut here = self.log.state(revision).await?;
-        here.push(self.settings.event(self.hub.cluster.clone()));
+        let observed_unix_nanos = here.last().map_or(0, |event| event.observed_unix_nanos);
+        here.push(Event { observed_unix_nanos, ..self.settings.event(self.hub.cluster.clone()) });
         let here = here.iter().filter_map(|event| self.outgoing(event, epoch));
         self.publish(remote, difference(there, here, epoch)).await?;
         Ok(epoch)

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::ensure;
 use identity::{Credentials, Principal};
@@ -14,6 +14,8 @@ use crate::admin::{self, Aside};
 use crate::args::{Distributor, InHub, Translator};
 use crate::state_dir::StateDir;
 
+/// That NATS is not connected yet is no news for this long.
+const CONNECTING: Duration = Duration::from_secs(2);
 const RETRY: Duration = Duration::from_millis(500);
 
 /// Runs a process of the hub until SIGTERM or ctrl-c.
@@ -122,12 +124,12 @@ async fn reach(args: &InHub, credentials: &Credentials) -> anyhow::Result<(async
         system: credentials.nats_system(&args.nats).await?,
         ..Settings::default()
     };
-    let mut told = None;
+    let (mut told, begun) = (None, Instant::now());
     loop {
         match Streams::provision(nats.clone(), settings.clone()).await {
             Ok(streams) => return Ok((nats, streams)),
             Err(error) if !error.is_passing() => return Err(error.into()),
-            Err(error) if told.as_ref() == Some(&error) => {}
+            Err(error) if told.as_ref() == Some(&error) || begun.elapsed() < CONNECTING => {}
             Err(error) => tracing::warn!("{}", told.insert(error)),
         }
         tokio::time::sleep(RETRY).await;
