@@ -187,6 +187,12 @@ pub(crate) struct Kubernetes {
 }
 
 impl Kubernetes {
+    /// The settings of translation, with what tells this installation from others.
+    pub(crate) fn env(&self, base: translate::Env) -> translate::Env {
+        let namespace = self.cluster.namespace.as_str().into();
+        translate::Env { controller_name: self.controller_name.clone(), namespace, ..base }
+    }
+
     /// Which installation it is.
     pub(crate) fn installation(&self) -> Installation {
         Installation {
@@ -374,7 +380,8 @@ pub(crate) enum What {
         alias = "httproutes",
         alias = "grpcroutes",
         alias = "tlsroutes",
-        alias = "tcproutes"
+        alias = "tcproutes",
+        alias = "udproutes"
     )]
     Routes,
     /// Envoys and the revision each has ACKed

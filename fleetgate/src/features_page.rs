@@ -18,7 +18,8 @@ report is in `conformance/reports/`.
 ";
 
 /// The Gateway API calls these core; all others are extended.
-const CORE: [&str; 6] = ["GRPCRoute", "Gateway", "HTTPRoute", "ReferenceGrant", "TCPRoute", "TLSRoute"];
+const CORE: [&str; 7] =
+    ["GRPCRoute", "Gateway", "HTTPRoute", "ReferenceGrant", "TCPRoute", "TLSRoute", "UDPRoute"];
 
 const UNTESTED: &str = "Of those of the experimental channel the suite has no tests so far; ours are in \
     `fleetgate/tests/e2e/`: `experimental.rs`, `trust_bundles.rs`, `listener_filters.rs`.";
@@ -41,7 +42,7 @@ fn page() -> String {
         };
         writeln!(page, "| {feature} | {level} | {place} |").unwrap();
     }
-    writeln!(page, "\n{} features: of profiles GATEWAY-HTTP, GATEWAY-GRPC, GATEWAY-TLS and GATEWAY-TCP all that there are. {UNTESTED}", all.len())
+    writeln!(page, "\n{} features: of profiles GATEWAY-HTTP, GATEWAY-GRPC, GATEWAY-TLS, GATEWAY-TCP and GATEWAY-UDP all that there are. {UNTESTED}", all.len())
         .unwrap();
     page.push_str("\n## Kinds that are read\n\n| kind | group | status is written |\n|---|---|---|\n");
     for kind in proto::KINDS {

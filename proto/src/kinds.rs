@@ -158,7 +158,14 @@ kinds! {
         => .cluster_scoped().if_missing(Missing::Fine).announced();
     SERVICE = "Service", "services", ["v1"];
     ENDPOINT_SLICE = "EndpointSlice.discovery.k8s.io", "endpointslices", ["v1"];
-    UPSTREAM = "Upstream.gloo.solo.io", "upstreams", ["v1"] => .if_missing(Missing::Fine);
+    SETTINGS = "Settings.gloo.solo.io", "settings", ["v1"]
+        => .if_missing(Missing::Fine).status(StatusPart::AncestorsAndStates);
+    UPSTREAM = "Upstream.gloo.solo.io", "upstreams", ["v1"]
+        => .if_missing(Missing::Fine).status(StatusPart::AncestorsAndStates);
+    UPSTREAM_GROUP = "UpstreamGroup.gloo.solo.io", "upstreamgroups", ["v1"]
+        => .if_missing(Missing::Fine).status(StatusPart::AncestorsAndStates);
+    DIRECT_RESPONSE = "DirectResponse.gateway.gloo.solo.io", "directresponses", ["v1alpha1"]
+        => .if_missing(Missing::Fine);
     BACKEND_TLS_POLICY =
         "BackendTLSPolicy.gateway.networking.k8s.io", "backendtlspolicies", ["v1", "v1alpha3"]
         => .status(StatusPart::Ancestors);
@@ -176,14 +183,24 @@ kinds! {
     LISTENER_SET = "ListenerSet.gateway.networking.k8s.io", "listenersets", ["v1"]
         => .if_missing(Missing::Fine).status(StatusPart::Object);
     HTTP_ROUTE = "HTTPRoute.gateway.networking.k8s.io", "httproutes", ["v1", "v1beta1"]
-        => .if_missing(Missing::Fatal).status(StatusPart::Parents);
+        => .if_missing(Missing::Fatal).status(StatusPart::Parents).metadata(Metadata::WithAnnotations(DELEGATION));
     GRPC_ROUTE = "GRPCRoute.gateway.networking.k8s.io", "grpcroutes", ["v1"]
         => .if_missing(Missing::Fine).status(StatusPart::Parents);
     TLS_ROUTE = "TLSRoute.gateway.networking.k8s.io", "tlsroutes", ["v1"]
         => .if_missing(Missing::Fine).status(StatusPart::Parents);
     TCP_ROUTE = "TCPRoute.gateway.networking.k8s.io", "tcproutes", ["v1"]
         => .if_missing(Missing::Fine).status(StatusPart::Parents);
+    UDP_ROUTE = "UDPRoute.gateway.networking.k8s.io", "udproutes", ["v1"]
+        => .if_missing(Missing::Fine).status(StatusPart::Parents);
 }
+
+/// What a route inherits of one that delegates to it, as k8sgateway 1.18 and kgateway 2 say it.
+const DELEGATION: &[&str] = &[
+    "delegation.gateway.solo.io/inherit-parent-matcher",
+    "delegation.gateway.solo.io/enable-policy-overrides",
+    "delegation.kgateway.dev/inherit-parent-matcher",
+    "kgateway.dev/inherited-policy-priority",
+];
 
 /// Secrets that others keep their own things in, often large.
 const TLS_OR_OPAQUE: &str = "type!=helm.sh/release.v1,type!=fleetgate.dev/xds-identity,type!=kubernetes.io/service-account-token,\

@@ -46,4 +46,7 @@ pub struct ProxyPort {
     pub port: u16,
     /// The port that the pod binds (see [`crate::container_ports`]).
     pub target: u16,
+    /// True for UDP, false for TCP. A number may stand for both.
+    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    pub udp: bool,
 }

@@ -106,7 +106,7 @@ fn likeliest(piece: XdsKind, newer: Vec<ResourceKey>, owners: Vec<ResourceKey>) 
         XdsKind::Listener | XdsKind::ScopedListener | XdsKind::HttpFilters | XdsKind::RouteTable => {
             &[Kind::GATEWAY]
         }
-        XdsKind::Cluster => &[Kind::UPSTREAM, Kind::BACKEND_TLS_POLICY, Kind::SERVICE],
+        XdsKind::Cluster => &[Kind::UPSTREAM, Kind::BACKEND_TLS_POLICY, Kind::SERVICE, Kind::SETTINGS],
         XdsKind::Endpoints => &[Kind::UPSTREAM, Kind::ENDPOINT_SLICE],
         XdsKind::Secret => &[Kind::SECRET, Kind::CONFIG_MAP],
     };

@@ -23,6 +23,8 @@ pub enum Placement {
 pub struct Env {
     /// The `controllerName` whose GatewayClasses are ours.
     pub controller_name: ArcStr,
+    /// The namespace of the installation: its Settings are there, and Upstreams there need no ReferenceGrants.
+    pub namespace: ArcStr,
     /// Where the proxies are.
     pub placement: Placement,
     /// Proxies may have their ADS with the hub of a fleet, which has no private keys: they ask the agent for those.
@@ -40,6 +42,7 @@ impl Default for Env {
     fn default() -> Self {
         Env {
             controller_name: literal!("fleetgate.dev/gateway"),
+            namespace: literal!("fleetgate-system"),
             placement: Placement::Local { address: literal!("127.0.0.1") },
             direct: false,
         }

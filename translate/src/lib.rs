@@ -4,8 +4,8 @@
 //! level 0   class        backend (port of a Service, Upstream: protocol, TLS)
 //! level 1   gateway (listeners, hostnames, conflicts, certificates)
 //! level 2   parent (a Gateway as its routes see it)   port (its listeners there)   client certificate
-//! level 3   route (attachment, references, encoded routes)   route table (whose its domains are)
-//! level 4   virtual host   listener   cluster   gateway status   listener set status   policy status
+//! level 3   route (attachment, delegation, references, encoded routes)   route table (whose its domains are)
+//! level 4   virtual host   listener   UDP listener   cluster   statuses (gateway, listener set, policy, backend)
 //! level 5   endpoints   secret
 //! ```
 //!

@@ -83,7 +83,7 @@ const FLOORS: &[(&str, &[&str])] = &[
     ("resolve", &["cx", "env", "hostname", "ir", "model"]),
     ("features", &["cx", "env", "envoy", "hostname", "ir", "model", "resolve"]),
     ("policies", &["cx", "features", "ir", "model", "resolve"]),
-    ("backends", &["cx", "env", "ir", "model", "policies", "resolve"]),
+    ("backends", &["cx", "env", "features", "ir", "model", "policies", "resolve"]),
     ("attach", &["cx", "env", "features", "hostname", "ir", "model", "policies", "resolve"]),
     (
         "emit",

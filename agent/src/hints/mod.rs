@@ -62,7 +62,7 @@ pub fn find(
 ) -> Vec<Hinted> {
     let objects = Objects::of(events, controller);
     let mut all: Vec<(ResourceKey, Hint)> = Vec::new();
-    parents::find(&objects, &mut all);
+    parents::find(&objects, accepted, &mut all);
     backends::find(&objects, &mut all);
     shadows::find(&objects, accepted, &mut all);
     all.sort_by(|(a, _), (b, _)| a.cmp(b));

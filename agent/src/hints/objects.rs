@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use proto::{Change, Event, Kind, ResourceKey};
 use serde_json::Value;
 
-const ROUTES: [Kind; 4] = [Kind::HTTP_ROUTE, Kind::GRPC_ROUTE, Kind::TLS_ROUTE, Kind::TCP_ROUTE];
+const ROUTES: [Kind; 5] =
+    [Kind::HTTP_ROUTE, Kind::GRPC_ROUTE, Kind::TLS_ROUTE, Kind::TCP_ROUTE, Kind::UDP_ROUTE];
 
 /// The kinds that are looked at, and which Services have somebody behind them.
 pub(crate) struct Objects {

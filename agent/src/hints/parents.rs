@@ -8,7 +8,11 @@ use super::objects::{Objects, list, referred, text};
 const GROUP: &str = "gateway.networking.k8s.io";
 const CORRECT: &str = "create it or correct the reference";
 
-pub(super) fn find(objects: &Objects, hints: &mut Vec<(ResourceKey, Hint)>) {
+pub(super) fn find(
+    objects: &Objects,
+    accepted: &dyn Fn(&ResourceKey) -> bool,
+    hints: &mut Vec<(ResourceKey, Hint)>,
+) {
     for (key, gateway) in objects.all(&Kind::GATEWAY) {
         let class = text(&gateway["spec"]["gatewayClassName"], "");
         hints.extend(of_class(objects, key, class).map(|hint| (key.clone(), hint)));
@@ -21,7 +25,8 @@ pub(super) fn find(objects: &Objects, hints: &mut Vec<(ResourceKey, Hint)>) {
     }
     for (key, route) in objects.routes() {
         let references = list(&route["spec"]["parentRefs"]);
-        if references.is_empty() {
+        // Another route may delegate to it.
+        if references.is_empty() && !accepted(key) {
             let problem = "it names no parent: nothing serves it".to_owned();
             hints.push((
                 key.clone(),

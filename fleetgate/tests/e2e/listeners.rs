@@ -106,7 +106,7 @@ async fn conflicts_and_unknown_protocols_hurt_only_themselves() {
         http("good", ports[0]),
         http("twin", ports[2]),
         http("twin-too", ports[2]),
-        format!("{{name: udp, port: {}, protocol: UDP}}", ports[1]),
+        format!("{{name: sctp, port: {}, protocol: SCTP}}", ports[1]),
     ];
     scene.add(&gateway(&scene.name, "web", &listeners));
     scene.parent = "{name: web}".to_owned();

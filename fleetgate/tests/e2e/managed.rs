@@ -57,8 +57,8 @@ data: {root-cert.pem: ""}
 "#;
 
 /// The control plane and a backend, inside a bed, until the test ends.
-struct Scene {
-    bed: Bed,
+pub(crate) struct Scene {
+    pub(crate) bed: Bed,
     programs: Vec<Child>,
 }
 
@@ -72,22 +72,29 @@ impl Drop for Scene {
 }
 
 impl Scene {
-    fn start() -> Option<Scene> {
+    /// With more flags for the control plane, whose namespace is made.
+    pub(crate) fn start(namespace: &str, flags: &[&str]) -> Option<Scene> {
         let bed = Bed::up()?;
         let charts = "helm install fleetgate-crds ./deploy/charts/fleetgate-crds --create-namespace --wait";
-        bed.shell(&format!("{charts} -n fleetgate-system"));
+        bed.shell(&format!("{charts} -n {namespace}"));
         let fleetgate = Path::new(env!("CARGO_BIN_EXE_fleetgate"));
         let state = bed.path().join("state");
         let control_plane = bed.start(
             fleetgate,
             &[
-                "standalone",
-                "--kubernetes",
-                "--xds-service",
-                "10.64.0.1:18000",
-                "--state-dir",
-                &state.to_string_lossy(),
-            ],
+                &[
+                    "standalone",
+                    "--kubernetes",
+                    "--namespace",
+                    namespace,
+                    "--xds-service",
+                    "10.64.0.1:18000",
+                    "--state-dir",
+                    &state.to_string_lossy(),
+                ],
+                flags,
+            ]
+            .concat(),
         );
         let echo = fleetgate.with_file_name("echo");
         let echo = bed.start(&echo, &["--listen", ECHO_ADDRESS, "--name", "blue"]);
@@ -115,7 +122,7 @@ impl Scene {
 
 #[test]
 fn proxies_come_are_put_right_and_go_with_their_gateway() {
-    let Some(scene) = Scene::start() else { return };
+    let Some(scene) = Scene::start("fleetgate-system", &[]) else { return };
     scene.apply(&format!("{CLASS}{GATEWAY}---\n{ECHO}"));
     scene.bed.shell("kubectl wait gateway/web --for=condition=Programmed --timeout=$PATIENCE");
     scene.answers(80, 200);

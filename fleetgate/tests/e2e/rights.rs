@@ -100,6 +100,26 @@ kind: TCPRoute
 metadata: {name: rights, namespace: default}
 spec: {parentRefs: [{name: rights}], rules: [{backendRefs: [{name: secure, port: 443}]}]}
 ---
+apiVersion: gateway.networking.k8s.io/v1
+kind: UDPRoute
+metadata: {name: rights, namespace: default}
+spec: {parentRefs: [{name: rights}], rules: [{backendRefs: [{name: secure, port: 443}]}]}
+---
+apiVersion: gloo.solo.io/v1
+kind: Upstream
+metadata: {name: rights, namespace: default}
+spec: {kube: {serviceName: secure, servicePort: 443}}
+---
+apiVersion: gloo.solo.io/v1
+kind: UpstreamGroup
+metadata: {name: rights, namespace: default}
+spec: {destinations: [{destination: {upstream: {name: rights}}}]}
+---
+apiVersion: gloo.solo.io/v1
+kind: Settings
+metadata: {name: default, namespace: fleetgate-system}
+spec: {}
+---
 apiVersion: coordination.k8s.io/v1
 kind: Lease
 metadata: {name: gone, namespace: fleetgate-system, labels: {fleetgate.dev/replica: "true"}}
@@ -148,7 +168,7 @@ fn use_the_rest(bed: &Bed) {
     until(
         "kubectl get backendtlspolicy rights -o jsonpath='{.status.ancestors[*].conditions}' | grep -q Accepted",
     );
-    for kind in ["grpcroute", "tlsroute", "tcproute"] {
+    for kind in ["grpcroute", "tlsroute", "tcproute", "udproute"] {
         until(&format!(
             "kubectl get {kind} rights -o jsonpath='{{.status.parents[*].conditions}}' | grep -q Accepted"
         ));
@@ -157,6 +177,9 @@ fn use_the_rest(bed: &Bed) {
         until(&format!(
             "kubectl get {kind} rights -o jsonpath='{{.status.statuses}}' | grep {NS} | grep -q Accepted"
         ));
+    }
+    for object in ["upstream rights", "upstreamgroup rights", "settings default -n fleetgate-system"] {
+        until(&format!("kubectl get {object} -o jsonpath='{{.status.statuses}}' | grep -q Accepted"));
     }
     until("kubectl get hpa,pdb gloo-proxy-rights");
     events_are_told(bed, &until);

@@ -52,7 +52,8 @@ fn conflict<'a>(
     listener: &ListenerIr,
     mut others: impl Iterator<Item = &'a ListenerIr> + Clone,
 ) -> Option<Conflict> {
-    let mut on_port = others.clone().filter(|other| other.port == listener.port);
+    let mut on_port =
+        others.clone().filter(|other| other.port == listener.port && other.is_udp() == listener.is_udp());
     if others.any(|other| other.is(listener)) {
         let problem = format!("another listener is named {} too", listener.name);
         return Some(Conflict { reason: literal!("HostnameConflict"), field: "name", problem });

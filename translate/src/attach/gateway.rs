@@ -32,6 +32,10 @@ pub(crate) fn compute(key: &ResourceKey, cx: &mut Cx<'_>) -> Output {
     output.demands.extend(ir.client_certificate.as_ref().map(|_| NodeKey::ClientCertificate(key.clone())));
     for listener in &ir.listeners {
         let (Some(name), Some(scheme)) = (&listener.serves_as, listener.scheme) else { continue };
+        if listener.is_udp() {
+            output.demands.push(NodeKey::UdpListener(key.clone(), listener.port));
+            continue;
+        }
         output.demands.push(NodeKey::Port(key.clone(), listener.port));
         output.demands.push(NodeKey::Listener(key.clone(), listener.port));
         if scheme.is_http() {
@@ -187,7 +191,6 @@ impl Rooted for Gateway {
 
     fn root(&self, key: &ResourceKey, roots: &mut Roots) {
         roots.nodes.push(NodeKey::Gateway(key.clone()));
-        let ports = self.spec.listeners.iter().map(|listener| listener.port);
-        roots.entries.extend(ports.map(|port| (IndexKey::BoundAt(key.cluster.clone(), port), key.clone())));
+        roots.entries.extend(self.spec.listeners.iter().map(|one| listener::bound_at(key, one)));
     }
 }

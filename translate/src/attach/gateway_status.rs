@@ -7,7 +7,7 @@ use proto::{
 
 use super::fault;
 use crate::cx::{Cx, Output};
-use crate::ir::{ConditionValue, GatewayIr, IndexKey, ListenerIr, NodeKey, Value};
+use crate::ir::{ConditionValue, GatewayIr, IndexKey, ListenerIr, NodeKey, Value, names};
 use crate::model::Gateway;
 
 pub(crate) fn compute(key: &ResourceKey, cx: &mut Cx<'_>) -> Output {
@@ -100,7 +100,8 @@ pub(crate) fn listener_status(listener: &ListenerIr, gateway: &GatewayIr, cx: &m
     let kind = |kind: &Kind| serde_json::json!({"group": kind.group(), "kind": kind.kind()});
     ListenerStatus {
         name: ArcStr::clone(&listener.name),
-        resource: crate::ir::names::listener(listener.port).into(),
+        resource: if listener.is_udp() { names::udp(listener.port) } else { names::listener(listener.port) }
+            .into(),
         attached_routes: i32::try_from(attached).unwrap_or(i32::MAX),
         supported_kinds: listener.supported_kinds.iter().map(kind).collect(),
         conditions,

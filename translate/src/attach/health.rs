@@ -6,6 +6,7 @@ use super::parent::Attempt;
 use super::{Problem, sentence};
 use crate::cx::{Cx, Output};
 use crate::ir::ConditionValue;
+use crate::model::ParentRef;
 
 /// Conditions that hold for all parents of a route.
 pub(crate) struct Health {
@@ -50,21 +51,23 @@ impl Health {
 
     /// The conditions for one parent.
     pub(crate) fn parent_status(&self, attempt: &Attempt) -> ParentStatus {
-        let accepted = if attempt.accepted.holds {
-            self.accepted.as_ref().unwrap_or(&attempt.accepted)
-        } else {
-            &attempt.accepted
-        };
+        self.status(&attempt.parent, Some(attempt.gateway.clone()), &attempt.accepted)
+    }
+
+    /// The conditions for a parent of any kind, which has its own verdict on the route.
+    pub(crate) fn status(
+        &self,
+        parent: &ParentRef,
+        gateway: Option<ResourceKey>,
+        verdict: &ConditionValue,
+    ) -> ParentStatus {
+        let accepted = self.accepted.as_ref().filter(|_| verdict.holds).unwrap_or(verdict);
         let mut conditions =
             vec![accepted.condition(literal!("Accepted")), self.resolved.condition(literal!("ResolvedRefs"))];
         if let Some(partially) = self.partially_invalid.as_ref().filter(|_| accepted.holds) {
             conditions.push(partially.condition(literal!("PartiallyInvalid")));
         }
-        ParentStatus {
-            parent_ref: JsonText::of(&attempt.parent),
-            gateway: Some(attempt.gateway.clone()),
-            conditions,
-        }
+        ParentStatus { parent_ref: JsonText::of(parent), gateway, conditions }
     }
 }
 

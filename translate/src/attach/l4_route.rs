@@ -1,4 +1,4 @@
-//! A TLSRoute or TCPRoute: where it attaches, where its connections go, and its status. Listeners are made of it.
+//! A TLSRoute, TCPRoute or UDPRoute: where it attaches, where its connections go, and its status. Listeners are made of it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -13,7 +13,8 @@ use crate::cx::{Cx, Output};
 use crate::ir::{
     IndexKey, L4Backend, L4RouteIr, NodeKey, Rooted, UpstreamClusterKey, UpstreamProtocol, Value,
 };
-use crate::model::{TcpRoute, TlsRoute, TlsSpec};
+use crate::model::{TcpRoute, TlsRoute, TlsSpec, UdpRoute};
+use crate::resolve::group;
 
 /// What of the rule is reached by one protocol.
 struct Reached {
@@ -44,7 +45,8 @@ pub(crate) fn compute(key: &ResourceKey, cx: &mut Cx<'_>) -> Output {
         // For the references to be checked.
         modes.insert(false, reach(key, &route, false, &own, cx));
     }
-    for attempt in &placement.attempts {
+    // A listener of UDP has one cluster for all backends.
+    for attempt in placement.attempts.iter().filter(|_| key.kind != Kind::UDP_ROUTE) {
         contribute(&mut output, attempt, &modes);
     }
     let mut faults = Vec::new();
@@ -62,14 +64,14 @@ pub(crate) fn compute(key: &ResourceKey, cx: &mut Cx<'_>) -> Output {
     placement.report(output, &Health::of(&problems, 0, 1), faults, cx)
 }
 
-/// True of the kinds that are routes of connections.
+/// True of the kinds that are routes of connections or datagrams.
 pub(crate) fn takes(kind: &Kind) -> bool {
-    *kind == Kind::TLS_ROUTE || *kind == Kind::TCP_ROUTE
+    *kind == Kind::TLS_ROUTE || *kind == Kind::TCP_ROUTE || *kind == Kind::UDP_ROUTE
 }
 
-/// The route in the form that both kinds are served in: a TCPRoute has no hostnames.
+/// The route in the form that all kinds are served in: only a TLSRoute has hostnames.
 fn decode(key: &ResourceKey, cx: &mut Cx<'_>) -> Option<Result<TlsRoute, Fault>> {
-    if key.kind != Kind::TCP_ROUTE {
+    if key.kind == Kind::TLS_ROUTE {
         return cx.decode(key);
     }
     let as_tls = |TcpRoute { metadata, spec }| {
@@ -81,6 +83,9 @@ fn decode(key: &ResourceKey, cx: &mut Cx<'_>) -> Option<Result<TlsRoute, Fault>>
         };
         TlsRoute { metadata, spec }
     };
+    if key.kind == Kind::UDP_ROUTE {
+        return cx.decode(key).map(|route| route.map(|UdpRoute(route)| as_tls(route)));
+    }
     cx.decode::<TcpRoute>(key).map(|route| route.map(as_tls))
 }
 
@@ -109,23 +114,27 @@ fn reach(
     own: &BTreeSet<&ResourceKey>,
     cx: &mut Cx<'_>,
 ) -> Reached {
-    let protocol = if passthrough { UpstreamProtocol::Passthrough } else { UpstreamProtocol::Tcp };
+    let protocol = match passthrough {
+        true => UpstreamProtocol::Passthrough,
+        false if key.kind == Kind::UDP_ROUTE => UpstreamProtocol::Udp,
+        false => UpstreamProtocol::Tcp,
+    };
     let mut rule_cx = RuleCx::raw(cx, key, protocol);
     let mut backends = Vec::new();
     let written = route.spec.rules.first().map(|rule| rule.backend_refs.as_slice()).unwrap_or_default();
     for (index, backend) in written.iter().enumerate() {
         let field = format!("spec.rules[0].backendRefs[{index}]");
-        let mut cluster = rule_cx.cluster_of(&backend.reference(), &field);
+        let weight = rule::weight(&mut rule_cx, backend, &field) * group::scale(written);
+        let shares = group::shares(&mut rule_cx, backend, &field, weight);
         // Nothing in a connection tells how often it has been here: it would come back until no more can be opened.
-        if std::mem::take(&mut rule_cx.gateways).iter().any(|gateway| own.contains(gateway)) {
+        let leads_back = std::mem::take(&mut rule_cx.gateways).iter().any(|gateway| own.contains(gateway));
+        if leads_back {
             let remedy = "refer to the Service that the connections are for";
             rule_cx.refuse(&field, "leads back to the Gateway of the route", remedy);
-            cluster = None;
         }
-        let weight = rule::weight(&mut rule_cx, backend, &field);
-        if weight > 0 {
-            backends.push(L4Backend { weight, cluster });
-        }
+        backends.extend(
+            shares.map(|(weight, cluster)| L4Backend { weight, cluster: cluster.filter(|_| !leads_back) }),
+        );
     }
     Reached { backends, clusters: rule_cx.clusters, problems: rule_cx.problems }
 }
@@ -146,5 +155,9 @@ impl Rooted for TlsRoute {
 }
 
 impl Rooted for TcpRoute {
+    const REPORTER: Option<fn(ResourceKey) -> NodeKey> = Some(NodeKey::Route);
+}
+
+impl Rooted for UdpRoute {
     const REPORTER: Option<fn(ResourceKey) -> NodeKey> = Some(NodeKey::Route);
 }

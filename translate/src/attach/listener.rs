@@ -3,9 +3,9 @@
 use proto::{ArcStr, Fault, Kind, ResourceKey, literal};
 
 use super::{fault, grant, listener_filters, sentence};
-use crate::cx::Cx;
+use crate::cx::{Cx, IndexEntry};
 use crate::hostname;
-use crate::ir::{ConditionValue, ListenerIr, Scheme};
+use crate::ir::{ConditionValue, IndexKey, ListenerIr, Scheme};
 use crate::model::{KeyState, Listener, Secret};
 
 /// Kinds of routes that a listener takes.
@@ -14,7 +14,13 @@ fn routes(scheme: Scheme) -> Vec<Kind> {
         Scheme::Http | Scheme::Https => vec![Kind::HTTP_ROUTE, Kind::GRPC_ROUTE],
         Scheme::Tls => vec![Kind::TLS_ROUTE],
         Scheme::Tcp => vec![Kind::TCP_ROUTE],
+        Scheme::Udp => vec![Kind::UDP_ROUTE],
     }
+}
+
+/// Has the owner of a listener found by its port.
+pub(super) fn bound_at(owner: &ResourceKey, listener: &Listener) -> IndexEntry {
+    (IndexKey::BoundAt(owner.cluster.clone(), listener.port, listener.protocol == "UDP"), owner.clone())
 }
 
 /// Resolves a listener of a Gateway or ListenerSet by itself; conflicts with others come later.
@@ -31,6 +37,7 @@ pub(crate) fn resolve(
         "HTTPS" => Some(Scheme::Https),
         "TLS" => Some(Scheme::Tls),
         "TCP" => Some(Scheme::Tcp),
+        "UDP" => Some(Scheme::Udp),
         _ => None,
     };
     let mut ir = ListenerIr {
@@ -75,7 +82,7 @@ fn refuse_protocol(
     faults: &mut Vec<Fault>,
 ) {
     let problem = format!("protocol {} is not supported", listener.protocol);
-    let fault = fault(owner, format!("{field}.protocol"), problem, "use HTTP, HTTPS, TLS or TCP");
+    let fault = fault(owner, format!("{field}.protocol"), problem, "use HTTP, HTTPS, TLS, TCP or UDP");
     ir.accepted = ConditionValue::no(literal!("UnsupportedProtocol"), sentence(&fault));
     faults.push(fault);
 }
@@ -119,8 +126,9 @@ fn check_hostname(owner: &ResourceKey, field: &str, ir: &mut ListenerIr, faults:
     if ir.hostname == hostname::ANY {
         return;
     }
-    if ir.scheme == Some(Scheme::Tcp) {
-        let problem = "a listener of protocol TCP does not learn of hostnames";
+    if matches!(ir.scheme, Some(Scheme::Tcp | Scheme::Udp)) {
+        let protocol = if ir.is_udp() { "UDP" } else { "TCP" };
+        let problem = format!("a listener of protocol {protocol} does not learn of hostnames");
         let fault = fault(owner, format!("{field}.hostname"), problem, "remove it");
         ir.accepted = ConditionValue::no(literal!("UnsupportedValue"), sentence(&fault));
         faults.push(fault);

@@ -80,8 +80,7 @@ impl Rooted for ListenerSet {
     const REPORTER: Option<fn(ResourceKey) -> NodeKey> = Some(NodeKey::ListenerSetStatus);
 
     fn root(&self, key: &ResourceKey, roots: &mut Roots) {
-        let ports = self.spec.listeners.iter().map(|listener| listener.port);
-        roots.entries.extend(ports.map(|port| (IndexKey::BoundAt(key.cluster.clone(), port), key.clone())));
+        roots.entries.extend(self.spec.listeners.iter().map(|one| listener::bound_at(key, one)));
         roots
             .entries
             .extend(self.gateway(key).map(|gateway| (IndexKey::ListenerSetsOf(gateway), key.clone())));

@@ -4,6 +4,7 @@ mod addresses;
 mod backend_tls;
 pub(crate) mod class;
 mod conflicts;
+pub(crate) mod delegation;
 mod frontend_tls;
 pub(crate) mod gateway;
 pub(crate) mod gateway_status;

@@ -95,13 +95,10 @@ pub(crate) fn spec(
     (addresses, tells_routability): (Vec<AskedAddress>, bool),
 ) -> Proxies {
     let Parameters::Managed(parameters) = parameters else { return Proxies::SelfManaged };
-    let names = names(listeners);
-    let port = |(port, target): (&u16, &u16)| {
-        names.get(port).map(|name| ProxyPort { name: name.clone(), port: *port, target: *target })
-    };
+    let port = |((port, udp), name)| Some(ProxyPort { name, port, target: *ports.get(&port)?, udp });
     let infrastructure = gateway.spec.infrastructure.clone().unwrap_or_default();
     Proxies::Managed(Arc::new(ProxySpec {
-        ports: ports.iter().filter_map(port).collect(),
+        ports: names(listeners).into_iter().filter_map(port).collect(),
         labels: infrastructure.labels,
         annotations: infrastructure.annotations,
         addresses,
@@ -110,13 +107,14 @@ pub(crate) fn spec(
     }))
 }
 
-/// A name for each port: that of its first listener. Of ListenerSets, several may have listeners of one name; then
+/// A name for each port, of UDP or not: that of its first listener. Of ListenerSets, several may have listeners of one name; then
 /// the Gateway's own keeps it.
-fn names(listeners: &[ListenerIr]) -> BTreeMap<u16, ArcStr> {
+fn names(listeners: &[ListenerIr]) -> BTreeMap<(u16, bool), ArcStr> {
     let mut names = BTreeMap::new();
     let mut taken = BTreeSet::new();
     for listener in listeners.iter().filter(|listener| listener.scheme.is_some()) {
-        if names.contains_key(&listener.port) {
+        let port = (listener.port, listener.is_udp());
+        if names.contains_key(&port) {
             continue;
         }
         let mut name = listener.name.to_string();
@@ -124,7 +122,7 @@ fn names(listeners: &[ListenerIr]) -> BTreeMap<u16, ArcStr> {
         while !taken.insert(name.replace('.', "-")) {
             name = format!("{name}-{}", listener.port);
         }
-        names.insert(listener.port, name.into());
+        names.insert(port, name.into());
     }
     names
 }

@@ -2,10 +2,11 @@
 
 use proto::ArcStr;
 
-use super::{RuleCx, check_regex, grpc, path};
+use super::{RuleCx, check_regex, delegation, grpc, path};
 use crate::features::{self, At, FeatureIr};
-use crate::model::{BackendRef, Match, NameMatch, PathMatch, Rpc, Rule};
+use crate::model::{BackendRef, Children, Match, NameMatch, PathMatch, Rpc, Rule};
 use crate::policies::route_option::RouteOptions;
+use crate::resolve::group;
 
 /// Largest weight of a backend (`BackendRef.weight`).
 const HEAVIEST: u32 = 1_000_000;
@@ -22,6 +23,8 @@ pub(crate) struct RuleIr {
     pub(crate) refused: bool,
     /// It leads to a Gateway, perhaps its own: requests may come back to it.
     pub(crate) to_gateway: bool,
+    /// It does nothing but hand its requests to other routes.
+    pub(crate) only_delegates: bool,
 }
 
 /// One backend of a rule, with a weight above zero.
@@ -60,7 +63,9 @@ pub(crate) fn resolve(
     let of_rule = features::of_rule(cx, &at);
     let options = options.of_rule(cx, &field, rule);
     let backends = backends(&field, rule, cx);
+    let delegates = |backend| Children::of(cx.route(), backend).is_some();
     RuleIr {
+        only_delegates: backends.is_empty() && rule.backend_refs.iter().any(delegates),
         name: rule.name.clone().unwrap_or_else(|| ArcStr::from(index.to_string())),
         matches,
         features: features::with_options(of_rule, options),
@@ -71,17 +76,22 @@ pub(crate) fn resolve(
 }
 
 fn backends(field: &str, rule: &Rule, cx: &mut RuleCx<'_, '_>) -> Vec<BackendUse> {
-    let mut backends = Vec::new();
+    let (mut backends, scale) = (Vec::new(), group::scale(&rule.backend_refs));
     for (number, backend) in rule.backend_refs.iter().enumerate() {
         let field = format!("{field}.backendRefs[{number}]");
-        let cluster = cx.cluster_of(&backend.reference(), &field);
+        if delegation::delegates(cx, backend, &field) {
+            continue;
+        }
+        let weight = weight(cx, backend, &field) * scale;
+        let shares = group::shares(cx, backend, &field, weight);
         let at = At { field, filters: &backend.filters, rule, backend: true };
         features::check_filters(cx, &at);
         let features = features::of_rule(cx, &at);
-        let weight = weight(cx, backend, &at.field);
-        if weight > 0 {
-            backends.push(BackendUse { weight, cluster, features });
-        }
+        backends.extend(shares.map(|(weight, cluster)| BackendUse {
+            weight,
+            cluster,
+            features: features.clone(),
+        }));
     }
     backends
 }

@@ -7,7 +7,7 @@ use proto::{Fault, Kind, ResourceKey};
 
 use super::health::Health;
 use super::rule::{self, RuleIr};
-use super::{Problem, RuleCx, grpc};
+use super::{Problem, RuleCx, delegation, grpc};
 use crate::cx::Cx;
 use crate::ir::UpstreamClusterKey;
 use crate::model::{GrpcRoute, HttpRoute, Rule};
@@ -39,6 +39,7 @@ pub(crate) fn resolve(key: &ResourceKey, route: &HttpRoute, cx: &mut Cx<'_>) -> 
     let mut rule_cx = RuleCx::new(cx, key);
     let rules = written.iter().enumerate();
     let rules = rules.map(|(index, rule)| rule::resolve(index, rule, &mut options, &mut rule_cx)).collect();
+    delegation::check_children(&mut rule_cx, key, route);
     Rules { rules, problems: rule_cx.problems, clusters: rule_cx.clusters, options: options.used }
 }
 

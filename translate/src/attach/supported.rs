@@ -54,6 +54,7 @@ pub const FEATURES: &[&str] = &[
     "TLSRoute",
     "TLSRouteModeMixed",
     "TLSRouteModeTerminate",
+    "UDPRoute",
 ];
 
 /// Features that need proxies in pods, with a Service for them.

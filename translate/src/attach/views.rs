@@ -33,7 +33,7 @@ fn as_parent(listener: &ListenerIr) -> ParentListener {
 /// What Envoy's listener of a port needs of it.
 pub(crate) fn port(gateway: &ResourceKey, port: u16, cx: &mut Cx<'_>) -> Output {
     let mut output = view(gateway, cx, |ir| {
-        let serving = ir.listeners.iter().filter(|l| l.port == port && l.serves_as.is_some());
+        let serving = ir.listeners.iter().filter(|l| l.port == port && !l.is_udp() && l.serves_as.is_some());
         Some(Value::Port(Arc::new(PortIr {
             addresses: ir.bound.clone(),
             bound: ir.bound_port(port),

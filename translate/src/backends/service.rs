@@ -9,6 +9,7 @@ use crate::cx::Cx;
 use crate::env::Placement;
 use crate::ir::{
     BackendIr, BackendKey, BackendKind, EndpointsIr, IndexKey, NodeKey, Rooted, Roots, UpstreamProtocol,
+    UpstreamTls,
 };
 use crate::model::{EndpointSlice, Service, ServicePort};
 use crate::policies::backend_tls;
@@ -33,14 +34,36 @@ pub(super) fn resolve(key: &ResourceKey, number: u16, cx: &mut Cx<'_>) -> Backen
         return unresolved(literal!("UnsupportedProtocol"), message);
     };
     let (tls, policy) = backend_tls::of_port(cx, key, service, &port.name);
-    let gateways = gateways(key, service, &port.name, cx);
+    let gateways = gateways(key, service, port, cx);
     BackendIr::Usable {
-        endpoints: EndpointsIr::Slices { port_name: port.name.clone() },
+        endpoints: EndpointsIr::Slices { service: key.clone(), port_name: port.name.clone() },
         protocol,
         says_tls: says_tls(port),
         policy,
         tls,
         gateways,
+    }
+}
+
+/// A port of protocol UDP. No appProtocol or policy has a say on it.
+pub(super) fn resolve_udp(key: &ResourceKey, number: u16, cx: &mut Cx<'_>) -> BackendIr {
+    let service = cx.object::<Service>(key).filter(|service| service.spec.kind != "ExternalName");
+    let port = service
+        .iter()
+        .flat_map(|service| &service.spec.ports)
+        .find(|port| port.port == number && port.is_udp());
+    let (Some(service), Some(port)) = (&service, port) else {
+        // Only a port that is there has a node.
+        let message = format!("Service {} is of type ExternalName", key.namespaced_name());
+        return unresolved(literal!("UnsupportedValue"), message);
+    };
+    BackendIr::Usable {
+        endpoints: EndpointsIr::Slices { service: key.clone(), port_name: port.name.clone() },
+        protocol: None,
+        says_tls: false,
+        policy: None,
+        tls: UpstreamTls::Plain,
+        gateways: gateways(key, service, port, cx),
     }
 }
 
@@ -64,12 +87,12 @@ fn says_tls(port: &ServicePort) -> bool {
 fn gateways(
     key: &ResourceKey,
     service: &Service,
-    port_name: &ArcStr,
+    port: &ServicePort,
     cx: &mut Cx<'_>,
 ) -> BTreeSet<ResourceKey> {
     if let Placement::Local { .. } = cx.env().placement {
-        let endpoints = endpoints(key, port_name, cx);
-        return to_gateways::at(cx, &key.cluster, &endpoints);
+        let endpoints = endpoints(key, &port.name, port.is_udp(), cx);
+        return to_gateways::at(cx, &key.cluster, &endpoints, port.is_udp());
     }
     let named = service.gateways();
     named.map(|name| key.sibling(Kind::GATEWAY, key.namespace.clone(), name.clone())).collect()
@@ -79,26 +102,37 @@ fn gateways(
 type Addresses = BTreeSet<(ArcStr, u16)>;
 
 /// A Service's endpoints, at the port of its port name.
-pub(super) fn endpoints(service: &ResourceKey, port_name: &ArcStr, cx: &mut Cx<'_>) -> Vec<Endpoint> {
+pub(super) fn endpoints(
+    service: &ResourceKey,
+    port_name: &ArcStr,
+    udp: bool,
+    cx: &mut Cx<'_>,
+) -> Vec<Endpoint> {
     let (mut ready, mut ending): (Addresses, Addresses) = Default::default();
     let slices: Vec<_> = cx.members(IndexKey::SlicesOf(service.clone())).collect();
     for slice in slices {
         if let Some(slice) = cx.object::<EndpointSlice>(slice) {
-            collect(&slice, port_name, &mut ready, &mut ending);
+            collect(&slice, port_name, udp, &mut ready, &mut ending);
         }
     }
     // As kube-proxy does it (KEP-1669): better an endpoint that is about to end than none.
     let addresses = if ready.is_empty() { ending } else { ready };
-    addresses.into_iter().map(|(address, port)| Endpoint { address, port, weight: None }).collect()
+    addresses.into_iter().map(|(address, port)| Endpoint::at(address, port)).collect()
 }
 
 /// Addresses of a slice, at the port of the Service's port name: those that are ready, and those that still serve
 /// while they end.
-fn collect(slice: &EndpointSlice, port_name: &ArcStr, ready: &mut Addresses, ending: &mut Addresses) {
+fn collect(
+    slice: &EndpointSlice,
+    port_name: &ArcStr,
+    udp: bool,
+    ready: &mut Addresses,
+    ending: &mut Addresses,
+) {
     if slice.address_type == "FQDN" {
         return;
     }
-    let mut ports = slice.ports.iter().filter(|port| port.is_tcp() && port.name == *port_name);
+    let mut ports = slice.ports.iter().filter(|port| port.carries(udp) && port.name == *port_name);
     let Some(port) = ports.find_map(|port| port.port) else { return };
     for endpoint in &slice.endpoints {
         let Some(address) = endpoint.addresses.first() else { continue };
@@ -112,9 +146,11 @@ fn collect(slice: &EndpointSlice, port_name: &ArcStr, ready: &mut Addresses, end
 
 impl Rooted for Service {
     fn root(&self, key: &ResourceKey, roots: &mut Roots) {
-        let backend =
-            |port: &ServicePort| BackendKey::of(key.clone(), BackendKind::Service { port: port.port });
-        roots.nodes.extend(self.spec.ports.iter().map(|port| NodeKey::Backend(backend(port))));
+        for port in &self.spec.ports {
+            let udp = port.is_udp().then_some(BackendKind::UdpService { port: port.port });
+            let kinds = udp.into_iter().chain([BackendKind::Service { port: port.port }]);
+            roots.nodes.extend(kinds.map(|kind| NodeKey::Backend(BackendKey::of(key.clone(), kind))));
+        }
     }
 }
 

@@ -12,11 +12,16 @@ use crate::ir::IndexKey;
 use crate::model::{Gateway, ListenerSet};
 
 /// The Gateways whose listeners bind one of these endpoints. In a cluster addresses do not tell: pods have their own.
-pub(super) fn at(cx: &mut Cx<'_>, cluster: &ClusterId, endpoints: &[Endpoint]) -> BTreeSet<ResourceKey> {
+pub(super) fn at(
+    cx: &mut Cx<'_>,
+    cluster: &ClusterId,
+    endpoints: &[Endpoint],
+    udp: bool,
+) -> BTreeSet<ResourceKey> {
     let mut gateways = BTreeSet::new();
     let Placement::Local { address: otherwise } = cx.env().placement.clone() else { return gateways };
     for Endpoint { address, port, .. } in endpoints {
-        let bound: Vec<_> = cx.members(IndexKey::BoundAt(cluster.clone(), *port)).collect();
+        let bound: Vec<_> = cx.members(IndexKey::BoundAt(cluster.clone(), *port, udp)).collect();
         for owner in bound {
             let gateway = match cx.object::<ListenerSet>(owner) {
                 Some(set) => set.gateway(owner),

@@ -1,5 +1,6 @@
 //! Endpoints of a backend.
 
+use envoy_types::pb::envoy::config::core::v3::{Address, Pipe, address};
 use envoy_types::pb::envoy::config::endpoint::v3::lb_endpoint::HostIdentifier;
 use envoy_types::pb::envoy::config::endpoint::v3::{
     ClusterLoadAssignment, Endpoint, LbEndpoint, LocalityLbEndpoints,
@@ -7,6 +8,7 @@ use envoy_types::pb::envoy::config::endpoint::v3::{
 use envoy_types::pb::google::protobuf::UInt32Value;
 use proto::{ArcStr, ResourceKey, XdsKey, XdsKind};
 
+use super::cluster::transport;
 use super::{put, socket_address};
 use crate::backends;
 use crate::cx::{Cx, Output};
@@ -24,12 +26,13 @@ pub(crate) fn compute(gateway: &ResourceKey, key: &UpstreamClusterKey, cx: &mut 
 
 /// The endpoints of a cluster.
 pub(super) fn assignment(cluster: &ArcStr, endpoints: Vec<backends::Endpoint>) -> ClusterLoadAssignment {
-    let endpoint = |backends::Endpoint { address, port, weight }| LbEndpoint {
+    let endpoint = |backends::Endpoint { address, port, weight, server_name }| LbEndpoint {
         host_identifier: Some(HostIdentifier::Endpoint(Endpoint {
-            address: Some(socket_address(&address, port)),
+            address: Some(if port == 0 { pipe(&address) } else { socket_address(&address, port) }),
             ..Endpoint::default()
         })),
         load_balancing_weight: weight.map(|value| UInt32Value { value }),
+        metadata: server_name.as_deref().map(transport::metadata),
         ..LbEndpoint::default()
     };
     let lb_endpoints: Vec<_> = endpoints.into_iter().map(endpoint).collect();
@@ -40,4 +43,8 @@ pub(super) fn assignment(cluster: &ArcStr, endpoints: Vec<backends::Endpoint>) -
     };
     // An empty assignment is sent too: the cluster is ready and answers 503.
     ClusterLoadAssignment { cluster_name: cluster.to_string(), endpoints, ..ClusterLoadAssignment::default() }
+}
+
+fn pipe(path: &str) -> Address {
+    Address { address: Some(address::Address::Pipe(Pipe { path: path.to_owned(), mode: 0 })) }
 }

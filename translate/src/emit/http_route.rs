@@ -7,6 +7,7 @@ use proto::{ArcStr, ClusterId, Put, ResourceKey, RouteEntry, RouteSet, Routing, 
 
 use super::http_filters;
 use super::route::{entries, name_of};
+use crate::attach::delegation::{self, Delegated};
 use crate::attach::health::{invalid, with_report};
 use crate::attach::parent::Attempt;
 use crate::attach::placement::{Placement, Wanted};
@@ -40,7 +41,55 @@ pub(crate) fn compute(key: &ResourceKey, cx: &mut Cx<'_>) -> Output {
         entries(&name_of(near, key), &content.rules, context)
     });
     let faults = content.problems.iter().map(|problem| problem.fault().clone()).collect();
-    placement.report(output, &content.health(), faults, cx)
+    let mut output = placement.report(output, &content.health(), faults, cx);
+    if route.may_be_child(key) {
+        let mut delegated = delegation::resolve(key, &route, &content, cx);
+        for (attempts, rules) in &mut delegated.served {
+            http_filters::tell_limits(rules, attempts, cx);
+        }
+        add_delegated(&mut output, key, created, &content, delegated);
+    }
+    output
+}
+
+/// Adds what a route serves for those that delegate to it.
+fn add_delegated(
+    output: &mut Output,
+    key: &ResourceKey,
+    created: &ArcStr,
+    content: &Rules,
+    delegated: Delegated,
+) {
+    for (attempts, rules) in &delegated.served {
+        for attempt in attempts {
+            contribute(output, attempt, content);
+        }
+        let attachments = || attempts.iter().flat_map(|attempt| &attempt.attachments);
+        output.entries.extend(http_filters::needed(rules, attachments()));
+        let encode = |near: &ClusterId, context| entries(&name_of(near, key), rules, context);
+        output.puts.extend(puts(key, attachments(), created, encode));
+    }
+    // Several parents may bring it to one domain, where it has one piece.
+    output.puts.sort_by(|a, b| a.key.cmp(&b.key));
+    output.puts.dedup_by(|later, first| later.key == first.key && absorb(first, later));
+    if let Some(status) = output.report.as_mut().and_then(|report| report.status.as_mut()) {
+        status.parents.extend(delegated.parents);
+        status.faults.extend(delegated.faults);
+    }
+}
+
+/// Adds the routes of one piece to another; false if they are no routes.
+fn absorb(first: &mut Put, later: &Put) -> bool {
+    let (Some(Routing::Routes(set)), Some(Routing::Routes(more))) = (&mut first.routing, &later.routing)
+    else {
+        return false;
+    };
+    let set = Arc::make_mut(set);
+    let mut entries = [&set.entries[..], &more.entries[..]].concat();
+    entries.sort_by_key(|entry| entry.order);
+    (set.entries, set.specificity) = (entries.into(), set.specificity.max(more.specificity));
+    first.version = set.version();
+    true
 }
 
 fn contribute(output: &mut Output, attempt: &Attempt, content: &Rules) {

@@ -17,6 +17,7 @@ pub(crate) mod route;
 pub(crate) mod route_table;
 mod scopes;
 pub(crate) mod secret;
+pub(crate) mod udp;
 pub(crate) mod virtual_host;
 
 use crate::envoy::{ads, duration, inline, put, socket_address};

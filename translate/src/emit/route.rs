@@ -63,7 +63,7 @@ fn path(matched: &Match) -> Option<ArcStr> {
 /// The encoded routes of the rules of an object, whose routes have the `name`, in order of precedence.
 pub(crate) fn entries(name: &str, rules: &[RuleIr], context: Context) -> Vec<RouteEntry> {
     let mut entries = Vec::new();
-    for rule in rules {
+    for rule in rules.iter().filter(|rule| rule.refused || !rule.only_delegates) {
         let name = format!("{name}/{}", rule.name);
         for (order, matched) in &rule.matches {
             let path = path(matched);

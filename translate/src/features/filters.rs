@@ -50,6 +50,8 @@ pub(crate) fn check(cx: &mut RuleCx<'_, '_>, at: &At<'_>) {
         match known.filter(|known| known.for_grpc || !cx.is_grpc()) {
             // What it says is for `policies::route_option`.
             None if filter.route_option().is_some() && !at.backend && !cx.is_grpc() => {}
+            // What it says, and where it may stand, is for `direct_response`.
+            None if filter.direct_response().is_some() && !cx.is_grpc() => {}
             None if kind == "ExtensionRef" => refuse_extension(cx, field, filter),
             None => {
                 let problem = match known {

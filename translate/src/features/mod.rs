@@ -10,6 +10,7 @@ mod buffer;
 mod chain;
 mod cors;
 mod csrf;
+mod direct_response;
 mod faults;
 mod filters;
 mod hashing;
@@ -271,8 +272,9 @@ fn faultless<T>(
     read(cx).filter(|_| cx.refusals() == refusals).map(Box::new)
 }
 
-// A redirect replaces the route's action, so it comes first; the others write what it left.
+// Answers and redirects replace the route's action, so they come first; the others write what is left.
 features! {
+    direct_response::Answering,
     redirect::RequestRedirect,
     cors::CorsPolicy,
     request_headers::RequestHeaders,

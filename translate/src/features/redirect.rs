@@ -22,7 +22,7 @@ use crate::ir::{Context, Scheme};
 use crate::model::Redirect;
 use crate::resolve::RuleCx;
 
-const FILTER: FilterType =
+pub(super) const FILTER: FilterType =
     FilterType::new("RequestRedirect", "requestRedirect", |filter| filter.request_redirect.is_some());
 const LUA: &str = "envoy.filters.http.lua";
 /// Name of the script in the filter's configuration.

@@ -69,11 +69,13 @@ fn compute(key: &NodeKey, cx: &mut Cx<'_>) -> Output {
         }
         NodeKey::RouteTable(gateway, table) => emit::route_table::compute(gateway, table, cx),
         NodeKey::Listener(gateway, port) => emit::listener::compute(gateway, *port, cx),
+        NodeKey::UdpListener(gateway, port) => emit::udp::compute(gateway, *port, cx),
         NodeKey::Secret(gateway, secret) => emit::secret::compute(gateway, secret, cx),
         NodeKey::UpstreamCluster(gateway, cluster) => emit::cluster::compute(gateway, cluster, cx),
         NodeKey::Endpoints(gateway, cluster) => emit::endpoints::compute(gateway, cluster, cx),
         NodeKey::GatewayStatus(gateway) => attach::gateway_status::compute(gateway, cx),
         NodeKey::ListenerSetStatus(set) => attach::listener_set_status::compute(set, cx),
+        NodeKey::BackendStatus(object) => backends::status::compute(object, cx),
         NodeKey::PolicyStatus(policy) => policies::compute(policy, cx),
     }
 }
@@ -81,6 +83,9 @@ fn compute(key: &NodeKey, cx: &mut Cx<'_>) -> Output {
 /// The node that a piece came from, where its key says so.
 fn node_of(key: &XdsKey) -> Option<NodeKey> {
     let scope = key.scope.clone();
+    if let Some(port) = names::udp_port(&key.name) {
+        return Some(NodeKey::UdpListener(scope, port));
+    }
     match key.kind {
         XdsKind::Routes => match emit::route::object_of(&scope, &key.route) {
             Some(object) => Some(NodeKey::Route(object)),

@@ -25,6 +25,7 @@ macro_rules! rooted {
         fn own(key: &ResourceKey, decoded: &Decoded, roots: &mut Roots) {
             match decoded {
                 $(Decoded::$model(model) => model.root(key, roots),)*
+                Decoded::Delegating(route) => route.root(key, roots),
                 Decoded::OnDemand | Decoded::Other => {}
             }
         }

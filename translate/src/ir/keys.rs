@@ -16,6 +16,8 @@ pub(crate) struct BackendKey {
 pub(crate) enum BackendKind {
     /// One port of a Service.
     Service { port: u16 },
+    /// One port of a Service, of protocol UDP.
+    UdpService { port: u16 },
     /// An Upstream of k8sgateway.
     Upstream,
 }
@@ -63,6 +65,8 @@ pub(crate) enum NodeKey {
     RouteTable(ResourceKey, ArcStr),
     /// Gateway, port.
     Listener(ResourceKey, u16),
+    /// Gateway, port of UDP: its listener, with a cluster of its own.
+    UdpListener(ResourceKey, u16),
     /// Gateway, Secret.
     Secret(ResourceKey, ResourceKey),
     /// Gateway, backend.
@@ -73,6 +77,8 @@ pub(crate) enum NodeKey {
     GatewayStatus(ResourceKey),
     /// A ListenerSet's status.
     ListenerSetStatus(ResourceKey),
+    /// The status of an Upstream, an UpstreamGroup or Settings.
+    BackendStatus(ResourceKey),
     /// A policy's status.
     PolicyStatus(ResourceKey),
 }
@@ -87,9 +93,11 @@ impl NodeKey {
             NodeKey::Route(_) | NodeKey::RouteTable(..) => 3,
             NodeKey::VirtualHost(..)
             | NodeKey::Listener(..)
+            | NodeKey::UdpListener(..)
             | NodeKey::UpstreamCluster(..)
             | NodeKey::GatewayStatus(_)
             | NodeKey::ListenerSetStatus(_)
+            | NodeKey::BackendStatus(_)
             | NodeKey::PolicyStatus(_) => 4,
             NodeKey::Secret(..) | NodeKey::Endpoints(..) => 5,
         }
@@ -107,9 +115,11 @@ impl NodeKey {
             | NodeKey::VirtualHost(object, ..)
             | NodeKey::RouteTable(object, _)
             | NodeKey::Listener(object, _)
+            | NodeKey::UdpListener(object, _)
             | NodeKey::Secret(_, object)
             | NodeKey::GatewayStatus(object)
             | NodeKey::ListenerSetStatus(object)
+            | NodeKey::BackendStatus(object)
             | NodeKey::PolicyStatus(object) => object.clone(),
             NodeKey::Backend(backend) => backend.object(),
             NodeKey::UpstreamCluster(_, cluster) | NodeKey::Endpoints(_, cluster) => cluster.backend.object(),
@@ -129,11 +139,13 @@ impl NodeKey {
             NodeKey::VirtualHost(..) => "virtual_host",
             NodeKey::RouteTable(..) => "route_table",
             NodeKey::Listener(..) => "listener",
+            NodeKey::UdpListener(..) => "udp_listener",
             NodeKey::Secret(..) => "secret",
             NodeKey::UpstreamCluster(..) => "cluster",
             NodeKey::Endpoints(..) => "endpoints",
             NodeKey::GatewayStatus(_) => "gateway_status",
             NodeKey::ListenerSetStatus(_) => "listener_set_status",
+            NodeKey::BackendStatus(_) => "backend_status",
             NodeKey::PolicyStatus(_) => "policy_status",
         }
     }
@@ -152,8 +164,12 @@ pub(crate) enum IndexKey {
     ListenerSetsOf(ResourceKey),
     /// Gateway or ListenerSet, listener: routes attached, whether or not they serve.
     AttachedTo(ResourceKey, ArcStr),
-    /// Gateways and ListenerSets with a listener at a port.
-    BoundAt(ClusterId, u16),
+    /// Gateways and ListenerSets with a listener at a port, which is one of UDP or not.
+    BoundAt(ClusterId, u16, bool),
+    /// HTTPRoutes that delegate to this one; with the name `*`, to all of its namespace.
+    DelegatingTo(ResourceKey),
+    /// HTTPRoutes that delegate to those whose label has this value.
+    DelegatingToLabel(ClusterId, ArcStr),
     /// Gateways that use an object: they send requests to a Service or an Upstream, or serve with a RouteOption.
     GatewaysOf(ResourceKey),
     /// Gateway, port: that Gateway, while each connection there has its own rate limits.

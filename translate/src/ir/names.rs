@@ -16,6 +16,16 @@ pub(crate) fn listener_port(name: &str) -> Option<u16> {
     name.strip_prefix(PREFIX)?.parse().ok()
 }
 
+/// The name of the listener of a port of UDP, and of its cluster.
+pub(crate) fn udp(port: u16) -> String {
+    format!("udp/{port}")
+}
+
+/// The port that such a name was made of.
+pub(crate) fn udp_port(name: &str) -> Option<u16> {
+    name.strip_prefix("udp/")?.parse().ok()
+}
+
 /// The name that a Gateway's listener serves under: of its route table, or of its filter chains. Listeners of protocol
 /// HTTP share the table of their port, since a request's Host alone chooses; an HTTPS listener has its own, since its
 /// SNI has chosen already.
@@ -25,6 +35,7 @@ pub(crate) fn serving(scheme: Scheme, port: u16, hostname: &str) -> ArcStr {
         Scheme::Https => format!("https/{port}/{hostname}").into(),
         Scheme::Tls => format!("tls/{port}/{hostname}").into(),
         Scheme::Tcp => format!("tcp/{port}").into(),
+        Scheme::Udp => udp(port).into(),
     }
 }
 
@@ -35,6 +46,7 @@ pub(crate) fn serving_port(name: &str) -> Option<u16> {
 
 /// What the name of a backend's cluster begins with.
 const SERVICE: &str = "service";
+const UDP_SERVICE: &str = "udp-service";
 const UPSTREAM: &str = "upstream";
 /// Stands in the name for any other protocol than HTTP/1.1.
 const PROTOCOLS: [(UpstreamProtocol, &str); 3] = [
@@ -49,6 +61,7 @@ pub(crate) fn cluster(near: &ClusterId, key: &UpstreamClusterKey, policy: Option
     let backend = object(near, &key.backend.object());
     let mut cluster = match key.backend.kind {
         BackendKind::Service { port } => format!("{SERVICE}/{backend}/{port}"),
+        BackendKind::UdpService { port } => format!("{UDP_SERVICE}/{backend}/{port}"),
         BackendKind::Upstream => format!("{UPSTREAM}/{backend}"),
     };
     if let Some((_, part)) = PROTOCOLS.iter().find(|(protocol, _)| *protocol == key.protocol) {
@@ -70,6 +83,7 @@ pub(crate) fn cluster_key(gateway: &ResourceKey, name: &str) -> Option<UpstreamC
     let (namespace, name) = (parts.next()?, parts.next()?);
     let (kind, backend) = match prefix {
         SERVICE => (Kind::SERVICE, BackendKind::Service { port: parts.next()?.parse().ok()? }),
+        UDP_SERVICE => (Kind::SERVICE, BackendKind::UdpService { port: parts.next()?.parse().ok()? }),
         UPSTREAM => (Kind::UPSTREAM, BackendKind::Upstream),
         _ => return None,
     };

@@ -92,6 +92,8 @@ pub(crate) enum Scheme {
     Tls,
     /// Connections.
     Tcp,
+    /// Datagrams.
+    Udp,
 }
 
 impl Scheme {
@@ -121,7 +123,7 @@ impl Scheme {
 
     pub(crate) fn default_port(self) -> u16 {
         match self {
-            Scheme::Http | Scheme::Tcp => 80,
+            Scheme::Http | Scheme::Tcp | Scheme::Udp => 80,
             Scheme::Https | Scheme::Tls => 443,
         }
     }
@@ -199,6 +201,11 @@ pub(crate) struct ExternalAuthIr {
 }
 
 impl ListenerIr {
+    /// True if its port is one of UDP, which has nothing to do with that of TCP with the same number.
+    pub(crate) fn is_udp(&self) -> bool {
+        self.scheme == Some(Scheme::Udp)
+    }
+
     /// True if it is this very listener: names are unique in their owner only.
     pub(crate) fn is(&self, other: &ListenerIr) -> bool {
         self.name == other.name && self.owner == other.owner
@@ -227,6 +234,8 @@ pub(crate) enum UpstreamProtocol {
     Tcp,
     /// Bytes of a client's TLS: never in TLS of ours, whatever policy there is.
     Passthrough,
+    /// Datagrams.
+    Udp,
 }
 
 /// TLS to a backend.
@@ -275,8 +284,8 @@ pub(crate) enum BackendIr {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum EndpointsIr {
     /// In the EndpointSlices of a Service, by the name of its port.
-    Slices { port_name: ArcStr },
-    /// In the object, as IP addresses.
+    Slices { service: ResourceKey, port_name: ArcStr },
+    /// In the object, as IP addresses or the path of a socket.
     Hosts,
     /// In the object, with names that Envoy looks up.
     Names,
@@ -316,7 +325,7 @@ pub(crate) struct Attachment {
     pub(crate) passthrough: bool,
 }
 
-/// A TLSRoute or TCPRoute, for the listeners that it is attached to.
+/// A TLSRoute, TCPRoute or UDPRoute, for the listeners that it is attached to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct L4RouteIr {
     /// When it was created, RFC 3339.

@@ -1,11 +1,14 @@
 //! Core kinds: namespaces, Services, endpoints, certificates.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
-use proto::{ArcStr, Name};
+use engine::Model;
+use proto::{ArcStr, Fault, Kind, Name, ResourceKey};
 use serde::{Deserialize, Deserializer};
 
-use super::Meta;
+use super::{Decoded, Meta, parse};
+use crate::cx::GatewayApi;
 
 /// A Namespace, for label selectors.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
@@ -64,14 +67,44 @@ pub(crate) struct ServicePort {
 }
 
 impl ServicePort {
-    /// True if it takes what routes send: TCP. A Service may have the same number for UDP and SCTP as well.
+    /// True if it takes TCP. A Service may have the same number for UDP and SCTP as well.
     pub(crate) fn is_tcp(&self) -> bool {
-        is_tcp(self.protocol.as_deref())
+        carries(self.protocol.as_deref(), false)
+    }
+
+    pub(crate) fn is_udp(&self) -> bool {
+        carries(self.protocol.as_deref(), true)
     }
 }
 
-fn is_tcp(protocol: Option<&str>) -> bool {
-    matches!(protocol, None | Some("" | "TCP"))
+fn carries(protocol: Option<&str>, udp: bool) -> bool {
+    if udp { protocol == Some("UDP") } else { matches!(protocol, None | Some("" | "TCP")) }
+}
+
+/// All labels of a Service, and of its selector. Few need them, so they are decoded on demand.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
+pub(crate) struct ServiceLabels {
+    pub(crate) metadata: Meta,
+    pub(crate) spec: Selecting,
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
+pub(crate) struct Selecting {
+    pub(crate) selector: BTreeMap<String, String>,
+}
+
+impl Model<GatewayApi> for ServiceLabels {
+    const KIND: Kind = Kind::SERVICE;
+
+    fn parse(key: &ResourceKey, json: &[u8]) -> Result<Self, Fault> {
+        parse(key, json)
+    }
+
+    fn of(_: &Decoded) -> Option<Arc<Self>> {
+        None
+    }
 }
 
 /// An EndpointSlice of `discovery.k8s.io/v1`.
@@ -135,9 +168,9 @@ pub(crate) struct EndpointPort {
 }
 
 impl EndpointPort {
-    /// True if it takes what routes send.
-    pub(crate) fn is_tcp(&self) -> bool {
-        is_tcp(self.protocol.as_deref())
+    /// True if it takes UDP, or else TCP.
+    pub(crate) fn carries(&self, udp: bool) -> bool {
+        carries(self.protocol.as_deref(), udp)
     }
 }
 

@@ -6,11 +6,14 @@ use schemars::{JsonSchema, Schema};
 use serde_json::{Map, Value, json};
 
 use super::Fields;
+use super::direct_response::DirectResponseSpec;
 use super::options::OptionsSpec;
 use super::options::http_listener::HttpListenerOptions;
 use super::options::listener::ListenerOptions;
 use super::options::route::Options;
 use super::options::virtual_host::VirtualHostOptions;
+use super::settings::SettingsSpec;
+use super::upstream::{UpstreamGroupSpec, UpstreamSpec};
 
 const KEEP: &str = "x-kubernetes-preserve-unknown-fields";
 
@@ -43,6 +46,22 @@ pub fn crds() -> Vec<Crd> {
             Kind::HTTP_LISTENER_OPTION,
             &["hlisopts", "ghlisopts"],
             "the requests of ports",
+        ),
+        crd::<UpstreamSpec, UpstreamSpec>(Kind::UPSTREAM, &["us"], "A backend, with how it is spoken to."),
+        crd::<UpstreamGroupSpec, UpstreamGroupSpec>(
+            Kind::UPSTREAM_GROUP,
+            &["ug"],
+            "Backends with weights, which routes refer to as one.",
+        ),
+        crd::<DirectResponseSpec, DirectResponseSpec>(
+            Kind::DIRECT_RESPONSE,
+            &["dr"],
+            "An answer that the proxy gives by itself, for rules that refer to it.",
+        ),
+        crd::<SettingsSpec, SettingsSpec>(
+            Kind::SETTINGS,
+            &["st"],
+            "Defaults of an installation: the object named default in its namespace.",
         ),
     ]
 }

@@ -93,8 +93,17 @@ pub(crate) struct Filter {
 impl Filter {
     /// The RouteOption that it refers to, if it does.
     pub(crate) fn route_option(&self) -> Option<&Reference> {
+        self.extension(&proto::Kind::ROUTE_OPTION)
+    }
+
+    /// The DirectResponse that it refers to, if it does.
+    pub(crate) fn direct_response(&self) -> Option<&Reference> {
+        self.extension(&proto::Kind::DIRECT_RESPONSE)
+    }
+
+    fn extension(&self, kind: &proto::Kind) -> Option<&Reference> {
         let reference = self.extension_ref.as_ref().filter(|_| self.kind == "ExtensionRef");
-        reference.filter(|reference| reference.kind_or("", "") == proto::Kind::ROUTE_OPTION)
+        reference.filter(|reference| reference.kind_or("", "") == *kind)
     }
 }
 
@@ -166,10 +175,10 @@ pub(crate) struct Cors {
 
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub(crate) struct BackendRef {
-    group: Option<ArcStr>,
-    kind: Option<ArcStr>,
-    namespace: Option<ArcStr>,
-    name: ArcStr,
+    pub(super) group: Option<ArcStr>,
+    pub(super) kind: Option<ArcStr>,
+    pub(super) namespace: Option<ArcStr>,
+    pub(super) name: ArcStr,
     port: Option<u16>,
     pub(crate) weight: Option<u32>,
     #[serde(default)]
@@ -177,6 +186,11 @@ pub(crate) struct BackendRef {
 }
 
 impl BackendRef {
+    /// True if it refers to an UpstreamGroup.
+    pub(crate) fn is_group(&self) -> bool {
+        self.kind.as_deref() == Some("UpstreamGroup") && self.group.as_deref() == Some("gloo.solo.io")
+    }
+
     /// The object referred to.
     pub(crate) fn reference(&self) -> Reference {
         Reference {

@@ -54,3 +54,8 @@ pub(crate) struct TcpSpec {
     /// As in an HTTPRoute.
     pub(crate) use_default_gateways: Option<ArcStr>,
 }
+
+/// <https://gateway-api.sigs.k8s.io/api-types/udproute/>: the fields of a TCPRoute.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[serde(transparent)]
+pub(crate) struct UdpRoute(pub(crate) TcpRoute);

@@ -7,6 +7,8 @@ mod block;
 mod core;
 mod crd;
 mod definition;
+mod delegation;
+mod direct_response;
 mod duration;
 mod gateway;
 mod gateway_parameters;
@@ -21,7 +23,8 @@ mod reference;
 mod reference_grant;
 mod scalars;
 mod services;
-mod upstream;
+mod settings;
+pub(crate) mod upstream;
 mod validate;
 
 use std::collections::BTreeMap;
@@ -36,13 +39,15 @@ use crate::cx::GatewayApi;
 
 pub(crate) use self::core::{
     AuthoritiesState, AuthoritiesVerdict, ClusterTrustBundle, ConfigMap, EndpointSlice, KeyState, Namespace,
-    Secret, Service, ServicePort,
+    Secret, Service, ServiceLabels, ServicePort,
 };
 pub(crate) use backend_tls_policy::{BackendTlsPolicy, SubjectAltName, Validation};
 pub(crate) use block::{Block, Fields, api, api_enums};
 pub(crate) use crd::at_most_one;
 pub use crd::{Crd, crds};
 pub(crate) use definition::CustomResourceDefinition;
+pub(crate) use delegation::{ALL_NAMES, Children, Delegating};
+pub(crate) use direct_response::DirectResponse;
 pub(crate) use duration::{GepDuration, GoDuration};
 pub(crate) use gateway::{AllowedRoutes, Gateway, GatewayClass, Listener, RouteNamespaces};
 pub(crate) use gateway_parameters::{GatewayParameters, merge as merge_parameters};
@@ -52,7 +57,7 @@ pub(crate) use http_route::{
     BackendRef, Cors, Filter, Fraction, HeaderFilter, HttpRoute, Match, Mirror, NameMatch, PathMatch,
     PathModifier, Redirect, Rule, SessionPersistence, Spec,
 };
-pub(crate) use l4_route::{TcpRoute, TlsRoute, TlsSpec};
+pub(crate) use l4_route::{TcpRoute, TlsRoute, TlsSpec, UdpRoute};
 pub(crate) use listener_filters::ExternalAuth;
 pub(crate) use listener_set::ListenerSet;
 pub(crate) use options::route::Options;
@@ -61,7 +66,8 @@ pub(crate) use reference::{ParentRef, Reference, TargetRef};
 pub(crate) use reference_grant::ReferenceGrant;
 pub(crate) use scalars::{Base64, Int64, Percent, Within};
 pub use services::services_of;
-pub(crate) use upstream::{Host, StaticHosts, Upstream};
+pub(crate) use settings::Settings;
+pub(crate) use upstream::{Upstream, UpstreamGroup};
 pub use validate::validate;
 
 /// The part of `metadata` that translation reads.
@@ -69,6 +75,8 @@ pub use validate::validate;
 #[serde(rename_all = "camelCase", default)]
 pub(crate) struct Meta {
     pub(crate) labels: BTreeMap<ArcStr, ArcStr>,
+    /// Those that the row of the kind names.
+    pub(crate) annotations: BTreeMap<ArcStr, ArcStr>,
     /// RFC 3339 in UTC, so text order is time order; empty where the source has none.
     pub(crate) creation_timestamp: ArcStr,
 }
@@ -89,7 +97,10 @@ macro_rules! models {
                 CLUSTER_TRUST_BUNDLE => ClusterTrustBundle, Exact;
                 SERVICE => Service, Read;
                 ENDPOINT_SLICE => EndpointSlice, Read;
+                SETTINGS => Settings, Read;
                 UPSTREAM => Upstream, Read;
+                UPSTREAM_GROUP => UpstreamGroup, Read;
+                DIRECT_RESPONSE => DirectResponse, Exact;
                 BACKEND_TLS_POLICY => BackendTlsPolicy, Exact;
                 ROUTE_OPTION => RouteOption, Read;
                 VIRTUAL_HOST_OPTION => VirtualHostOption, Read;
@@ -103,6 +114,7 @@ macro_rules! models {
                 GRPC_ROUTE => GrpcRoute, Exact;
                 TLS_ROUTE => TlsRoute, Exact;
                 TCP_ROUTE => TcpRoute, Exact;
+                UDP_ROUTE => UdpRoute, Exact;
             }
         }
     };
@@ -118,6 +130,8 @@ macro_rules! decoded {
         #[derive(Debug)]
         pub(crate) enum Decoded {
             $(#[allow(missing_docs)] $model(Arc<$model>),)*
+            /// An HTTPRoute that others read.
+            Delegating(Arc<Delegating>),
             /// Decoded by the one node that reads it, and not kept.
             OnDemand,
             /// Of a kind that translation does not read.
@@ -153,7 +167,8 @@ macro_rules! decoded {
                 return parse(key, json).map(|model| Decoded::$model(Arc::new(model)));
             })*
             $(if key.kind == Kind::$lazy_kind {
-                return Ok(Decoded::OnDemand);
+                let kept = Delegating::of_json(key, json).map(Arc::new);
+                return Ok(kept.map_or(Decoded::OnDemand, Decoded::Delegating));
             })*
             Ok(Decoded::Other)
         }

@@ -2,7 +2,7 @@
 
 use proto::{Kind, ResourceKey};
 
-use super::{BackendRef, GrpcRoute, HttpRoute, TcpRoute, TlsRoute, models, parse};
+use super::{BackendRef, GrpcRoute, HttpRoute, TcpRoute, TlsRoute, UdpRoute, models, parse};
 
 /// A route, of any kind.
 trait Route {
@@ -30,6 +30,12 @@ impl Route for TlsRoute {
 impl Route for TcpRoute {
     fn backend_refs(&self) -> impl Iterator<Item = &BackendRef> {
         self.spec.rules.iter().flat_map(|rule| &rule.backend_refs)
+    }
+}
+
+impl Route for UdpRoute {
+    fn backend_refs(&self) -> impl Iterator<Item = &BackendRef> {
+        self.0.backend_refs()
     }
 }
 
@@ -78,7 +84,7 @@ mod tests {
             json!([{"name": "a", "port": 80}, {"group": "example.com", "kind": "Bucket", "name": "b"}]);
         let spec =
             json!({"rules": [{"backendRefs": refs}, {}, {"backendRefs": [{"name": "c", "namespace": "n"}]}]});
-        for kind in [Kind::HTTP_ROUTE, Kind::GRPC_ROUTE, Kind::TLS_ROUTE, Kind::TCP_ROUTE] {
+        for kind in [Kind::HTTP_ROUTE, Kind::GRPC_ROUTE, Kind::TLS_ROUTE, Kind::TCP_ROUTE, Kind::UDP_ROUTE] {
             assert_eq!(services(kind, &spec), ["default/a", "n/c"]);
         }
         assert!(services(Kind::GATEWAY, &spec).is_empty());

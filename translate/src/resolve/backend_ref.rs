@@ -99,8 +99,9 @@ fn named(
         Err(Unresolved { reason, field, problem, remedy })
     };
     let kind = reference.kind_or("", "Service");
-    // Those of connections are Services, as in k8sgateway 1.18.
-    let is_upstream = kind == Kind::UPSTREAM && !matches!(speak, Speak::Raw(_));
+    // All that an Upstream says is about connections.
+    let is_udp = matches!(speak, Speak::Raw(UpstreamProtocol::Udp));
+    let is_upstream = kind == Kind::UPSTREAM && !is_udp;
     if !is_upstream && kind != Kind::SERVICE {
         let problem = format!("{kind} is not a kind of backend");
         let remedy = "refer to a Service".to_owned();
@@ -126,7 +127,10 @@ fn named(
             "set the port".to_owned(),
         );
     };
-    Ok(BackendKey::of(target, BackendKind::Service { port }))
+    Ok(BackendKey::of(
+        target,
+        if is_udp { BackendKind::UdpService { port } } else { BackendKind::Service { port } },
+    ))
 }
 
 fn unresolved(field: &str, kind: &Kind, (reason, problem): (ArcStr, String)) -> Unresolved {
@@ -171,7 +175,9 @@ fn has(backend: &BackendKey) -> String {
     let object = backend.object();
     let (kind, name) = (object.kind.kind(), object.namespaced_name());
     match backend.kind {
-        BackendKind::Service { port } => format!("{kind} {name} has port {port}"),
+        BackendKind::Service { port } | BackendKind::UdpService { port } => {
+            format!("{kind} {name} has port {port}")
+        }
         BackendKind::Upstream => format!("{kind} {name} has its hosts"),
     }
 }
@@ -181,6 +187,7 @@ fn missing(cx: &mut Cx<'_>, object: &ResourceKey, kind: BackendKind) -> (ArcStr,
     let what = match kind {
         _ if !cx.exists(object) => "does not exist".to_owned(),
         BackendKind::Service { port } => format!("has no port {port}"),
+        BackendKind::UdpService { port } => format!("has no port {port} of protocol UDP"),
         BackendKind::Upstream => "cannot be read".to_owned(),
     };
     (literal!("BackendNotFound"), format!("{} {} {what}", object.kind.kind(), object.namespaced_name()))

@@ -1,7 +1,8 @@
 //! ReferenceGrants: may this object refer to that one.
 
-use proto::{Kind, Name, ResourceKey};
+use proto::{Kind, Name, ResourceKey, literal};
 
+use super::{Problem, fault};
 use crate::cx::Cx;
 use crate::ir::{IndexKey, Rooted, Roots};
 use crate::model::ReferenceGrant;
@@ -15,6 +16,10 @@ pub(crate) fn permits(cx: &mut Cx<'_>, from: &ResourceKey, to: &ResourceKey) -> 
     if from.namespace == to.namespace {
         return true;
     }
+    // k8sgateway's users keep them beside the control plane, where only those write who can read all anyway.
+    if from.namespace == cx.env().namespace && [Kind::UPSTREAM, Kind::UPSTREAM_GROUP].contains(&from.kind) {
+        return true;
+    }
     let grants: Vec<_> = cx.members(IndexKey::GrantsIn(to.cluster.clone(), to.namespace.clone())).collect();
     // No early exit: which grants are read must not depend on their order.
     let mut permitted = false;
@@ -22,6 +27,22 @@ pub(crate) fn permits(cx: &mut Cx<'_>, from: &ResourceKey, to: &ResourceKey) -> 
         permitted |= cx.object::<ReferenceGrant>(key).is_some_and(|grant| grants_one(&grant, from, to));
     }
     permitted
+}
+
+/// The same, with a fault of the `field` that refers if it may not.
+pub(crate) fn require(
+    cx: &mut Cx<'_>,
+    from: &ResourceKey,
+    field: &str,
+    to: &ResourceKey,
+) -> Result<(), Problem> {
+    if permits(cx, from, to) {
+        return Ok(());
+    }
+    let problem = format!("no ReferenceGrant in namespace {} allows it", to.namespace);
+    let (own, other) = (from.kind.kind(), to.kind.kind());
+    let remedy = format!("add a ReferenceGrant from kind {own} of this namespace to kind {other} there");
+    Err(Problem::Reference(literal!("RefNotPermitted"), fault(from, field, problem, remedy)))
 }
 
 fn grants_one(grant: &ReferenceGrant, from: &ResourceKey, to: &ResourceKey) -> bool {

@@ -3,6 +3,7 @@
 pub(crate) mod backend_ref;
 pub(crate) mod ca;
 pub(crate) mod grant;
+pub(crate) mod group;
 pub(crate) mod installed;
 pub(crate) mod namespaces;
 pub(crate) mod path;

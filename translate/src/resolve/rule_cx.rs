@@ -114,23 +114,38 @@ impl<'a, 'b> RuleCx<'a, 'b> {
 
     /// Name of the cluster of a backend; none if requests to it must fail.
     pub(crate) fn cluster_of(&mut self, reference: &Reference, field: &str) -> Option<ArcStr> {
-        let speak = match self.raw {
+        self.cluster_speaking(reference, field, self.speak())
+    }
+
+    /// What the route's backends are spoken to in.
+    pub(super) fn speak(&self) -> Speak {
+        match self.raw {
             Some(protocol) => Speak::Raw(protocol),
             None if self.is_grpc() => Speak::Grpc,
             None => Speak::Http,
-        };
-        self.cluster_speaking(reference, field, speak)
+        }
     }
 
-    /// The same, for one that is spoken to in another way than the route's backends.
+    /// The cluster of a backend that is spoken to in another way than those.
     pub(crate) fn cluster_speaking(
         &mut self,
         reference: &Reference,
         field: &str,
         speak: Speak,
     ) -> Option<ArcStr> {
+        self.cluster_for(self.route, reference, field, speak)
+    }
+
+    /// The same of a reference that another object has for the route.
+    pub(super) fn cluster_for(
+        &mut self,
+        owner: &ResourceKey,
+        reference: &Reference,
+        field: &str,
+        speak: Speak,
+    ) -> Option<ArcStr> {
         let Target { cluster, usable, gateways } =
-            backend_ref::resolve(self.cx, self.route, reference, field, speak);
+            backend_ref::resolve(self.cx, owner, reference, field, speak);
         self.gateways.extend(gateways);
         // Of one that does not resolve too: it may be there for the next event.
         self.clusters.extend(cluster);

@@ -20,7 +20,7 @@ enum Step {
 
 /// Two clusters with the same names in them.
 fn world() -> Vec<ResourceKey> {
-    let here = objects();
+    let here = [objects(), crate::extensions::objects()].concat();
     let there = here.iter().map(|key| key.in_cluster(OTHER));
     here.iter().cloned().chain(there).collect()
 }
@@ -313,7 +313,12 @@ fn step(objects: usize) -> impl Strategy<Value = Step> {
 fn event(key: ResourceKey, variant: Option<usize>, epoch: Epoch) -> Event {
     let mut event = Event::synced(key.cluster.clone(), key.kind.clone(), epoch, Epoch(0), 0);
     event.change = match variant {
-        Some(variant) => Change::Upsert(object(&key, variant).to_string().into()),
+        Some(variant) => Change::Upsert(
+            crate::extensions::object(&key, variant)
+                .unwrap_or_else(|| object(&key, variant))
+                .to_string()
+                .into(),
+        ),
         None => Change::Delete,
     };
     event.resource_version = variant.unwrap_or_default().to_string().into();
@@ -421,6 +426,25 @@ proptest! {
         alone.puts.extend(other.puts);
         alone.reports.extend(other.reports);
         prop_assert_eq!(folded, alone, "one cluster shows in the other");
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: cases() / 4, failure_persistence: None, ..ProptestConfig::default() })]
+    /// Trees and groups take many objects at once, which the large world seldom has.
+    #[test]
+    fn so_it_is_where_all_parts_of_a_tree_are_there(
+        first in prop::collection::vec(0..64_usize, crate::extensions::objects().len()),
+        steps in prop::collection::vec(step(crate::extensions::objects().len() + 1), 1..20),
+    ) {
+        let world = [&objects()[..1], &crate::extensions::objects()].concat();
+        let first = [0].into_iter().chain(first).enumerate().map(|(object, variant)| Step::Put(object, variant));
+        let (mut model, mut engine, mut folded) = (Model::default(), Engine::new(Env::default()), Snapshot::default());
+        for (revision, step) in (1..).zip(first.chain(steps)) {
+            fold(&mut folded, engine.apply(Revision(revision), &model.events(&step, &world)));
+            prop_assert_eq!(&folded, &model.translated(&Env::default()), "after {:?}", step);
+            prop_assert_eq!(engine.stats().stages.values().map(|stage| stage.failed).sum::<usize>(), 0);
+        }
     }
 }
 

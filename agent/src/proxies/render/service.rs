@@ -28,7 +28,7 @@ fn service(from: &Ingredients<'_>, name: &str, asked: &AskedAddress) -> Value {
             "name": names::port(&port.name),
             "port": port.port,
             "targetPort": port.target,
-            "protocol": "TCP",
+            "protocol": if port.udp { "UDP" } else { "TCP" },
         })
     };
     let in_cluster = asked.routability == Routability::CLUSTER;

@@ -47,7 +47,8 @@ pub(super) async fn run(args: Standalone, member: Option<&Member>, config: PathB
     let authority = direct.as_ref().map(|direct| Arc::clone(&direct.authority));
     let admin = admin::bind(args.admin).await?;
     let applicant = Applicant::apply(member, Location::Directory(state.join("credentials"))).await?;
-    let pipeline = Pipeline::open(&args, member, state, translate::Env::default(), program.is_some()).await?;
+    let env = args.kubernetes.env(translate::Env::default());
+    let pipeline = Pipeline::open(&args, member, state, env, program.is_some()).await?;
     let directory_grace = Duration::from_secs(args.directory_grace.into());
     let source = directory::Options {
         epoch: pipeline.epoch(),

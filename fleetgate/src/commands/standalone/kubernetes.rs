@@ -43,7 +43,7 @@ pub(super) async fn run(args: Standalone, member: Option<&Member>) -> anyhow::Re
     let health = bind(kubernetes.health, "health", "--health").await?;
     let replicas = bind(kubernetes.replica_listen, "other replicas", "--replica-listen").await?;
     let admin = admin::bind(args.admin).await?;
-    let env = translate::Env { controller_name: installation.controller, ..translate::Env::pods() };
+    let env = kubernetes.env(translate::Env::pods());
     let pipeline = Pipeline::open(&args, member, state, env, true).await?;
     let options = source::Options {
         cluster: installation.cluster,

@@ -8,4 +8,4 @@ spec:
     - {name: a, port: 8080, protocol: HTTP}
     - {name: b, port: 8080, protocol: HTTP}
     - {name: c, port: 8080, protocol: HTTPS, hostname: x.example, tls: {certificateRefs: [{name: cert}]}}
-    - {name: d, port: 5432, protocol: UDP}
+    - {name: d, port: 5432, protocol: SCTP}

@@ -13,7 +13,7 @@ spec:
     - {name: tcp, port: 81, protocol: TCP}
     - {name: http, port: 81, protocol: HTTP, hostname: a.example}
     - {name: http-too, port: 81, protocol: HTTP, hostname: b.example}
-    - {name: udp, port: 82, protocol: UDP}
+    - {name: sctp, port: 82, protocol: SCTP}
     - {name: beside-unsupported, port: 82, protocol: HTTP}
 ---
 # A set does not become the winner of its Gateway's conflict; what loses against the Gateway hurts nobody else.

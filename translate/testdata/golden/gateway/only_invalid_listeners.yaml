@@ -5,4 +5,4 @@ metadata: {name: web, namespace: default}
 spec:
   gatewayClassName: fleetgate
   listeners:
-    - {name: d, port: 5432, protocol: UDP}
+    - {name: d, port: 5432, protocol: SCTP}

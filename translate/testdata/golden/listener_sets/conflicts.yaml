@@ -17,7 +17,7 @@ spec:
     - {name: good, port: 8080, protocol: HTTP, hostname: b.example}
     - {name: a, port: 8080, protocol: HTTP, hostname: a.example}
     - {name: tcp, port: 8080, protocol: TCP}
-    - {name: udp, port: 8080, protocol: UDP}
+    - {name: sctp, port: 8080, protocol: SCTP}
     - {name: other-port, port: 8443, protocol: HTTP}
 ---
 apiVersion: gateway.networking.k8s.io/v1

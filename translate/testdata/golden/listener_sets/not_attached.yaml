@@ -26,7 +26,7 @@ metadata: {name: broken, namespace: default}
 spec:
   gatewayClassName: fleetgate
   allowedListeners: {namespaces: {from: All}}
-  listeners: [{name: own, port: 8080, protocol: UDP}]
+  listeners: [{name: own, port: 8080, protocol: SCTP}]
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: ListenerSet
