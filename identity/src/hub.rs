@@ -175,7 +175,7 @@ impl Hub {
     }
 }
 
-/// One nkey is a user of both accounts: of the fleet's without bounds, of the system's to read servers' settings.
+/// One nkey is a user of two accounts: of the hub's without bounds, of the system's to read servers' settings.
 fn users(
     files: &mut Files,
     who: &Principal,

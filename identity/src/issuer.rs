@@ -1,4 +1,4 @@
-//! What signs for a fleet: its authority and its account in NATS. Distributors alone have it.
+//! What signs for a fleet: its authority and its accounts in NATS. Distributors alone have it.
 
 use std::ops::Range;
 use std::time::{Duration, SystemTime};
@@ -120,7 +120,13 @@ impl Issuer {
         files.set(FLEET, Fleet { nats: nats_urls.to_vec(), ..self.fleet.clone() }.json());
         files.set(
             NATS_JWT,
-            jwt::user(&self.account, &agent, &applicant.nkey, Some(subjects), Some(valid.end))?,
+            jwt::user(
+                &jwt::agents_key(&self.account)?,
+                &agent,
+                &applicant.nkey,
+                Some(subjects),
+                Some(valid.end),
+            )?,
         );
         Ok(files)
     }

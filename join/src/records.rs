@@ -93,7 +93,7 @@ impl Records {
         Ok((revision, self.known.borrow().get(name).cloned().unwrap_or_default()))
     }
 
-    /// NATS does not check reply subjects, so an agent can have it deliver bytes into the bucket: values have a MAC.
+    /// Translators and NATS itself can write to the bucket too, so values have a MAC.
     fn mac(&self, name: &str, json: &[u8]) -> blake3::Hash {
         blake3::keyed_hash(&self.key, &[name.as_bytes(), b" ", json].concat())
     }

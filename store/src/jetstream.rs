@@ -11,6 +11,7 @@ mod bucket;
 mod cluster;
 mod compact;
 mod consumer;
+mod inventories;
 mod log;
 mod ownership;
 mod preflight;
@@ -19,6 +20,7 @@ mod state;
 mod streams;
 mod subject;
 mod tail;
+mod unreadable;
 
 pub use cluster::{ClusterLog, Permissions, permissions};
 pub use log::JetStreamLog;

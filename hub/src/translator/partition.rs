@@ -163,8 +163,8 @@ impl Owned<'_> {
     /// The answer to an agent that asks who went into pieces, and where it goes.
     fn owners(&self, question: async_nats::Message) -> Option<(async_nats::Subject, Vec<u8>)> {
         let cluster = ClusterId(question.subject.rsplit('.').next()?.into());
-        // NATS does not check reply subjects, and a translator may publish where an agent may not.
-        let reply = question.reply.filter(|reply| reply.starts_with(&format!("_INBOX.{cluster}.")))?;
+        // The server made this subject, and it leads into the agents' account only.
+        let reply = question.reply?;
         let pieces: Vec<XdsKey> = serde_json::from_slice(&question.payload).ok()?;
         Some((reply, serde_json::to_vec(&self.clusters.get(&cluster)?.owners(&pieces)?).ok()?))
     }

@@ -4,7 +4,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use nkeys::KeyPair;
+use nkeys::{KeyPair, KeyPairType};
 use serde_json::{Value, json};
 
 use crate::{Error, Files, Principal, Subjects};
@@ -17,25 +17,32 @@ pub(crate) fn nkey(files: &Files, name: &str) -> Result<KeyPair, Error> {
     Ok(KeyPair::from_seed(files.get(name)?.trim())?)
 }
 
+/// The key of the agents' account, which follows from that of the hub's.
+pub(crate) fn agents_key(account: &KeyPair) -> Result<KeyPair, Error> {
+    let seed = blake3::derive_key("fleetgate NATS account of agents", account.seed()?.as_bytes());
+    Ok(KeyPair::new_from_raw(KeyPairType::Account, seed)?)
+}
+
 pub(super) fn operator(operator: &KeyPair, system: &KeyPair) -> Result<String, Error> {
     let nats = json!({"type": "operator", "system_account": system.public_key()});
     sign(operator, json!({"name": "fleetgate", "sub": operator.public_key(), "nats": nats}))
 }
 
-/// `storage` names the kinds of JetStream's storage that it may use; the system's account may use none.
+/// `storage` names the kinds of JetStream's storage that it may use; the system's account may use none. `nats` has its
+/// imports and exports.
 pub(super) fn account(
     operator: &KeyPair,
     name: &str,
     key: &KeyPair,
     storage: &[&str],
+    mut nats: Value,
 ) -> Result<String, Error> {
     let limits = ["subs", "data", "payload", "conn", "imports", "exports", "streams", "consumer"];
     let mut limits: Value = limits.iter().chain(storage).map(|limit| (*limit, UNLIMITED)).collect();
     limits["wildcards"] = true.into();
-    sign(
-        operator,
-        json!({"name": name, "sub": key.public_key(), "nats": {"type": "account", "limits": limits}}),
-    )
+    nats["type"] = "account".into();
+    nats["limits"] = limits;
+    sign(operator, json!({"name": name, "sub": key.public_key(), "nats": nats}))
 }
 
 /// Without `subjects` it may use all, without `end` for ever.

@@ -1,4 +1,4 @@
-//! NATS in operator mode: one account for the fleet, one user for each principal.
+//! NATS in operator mode: one account for the hub, one for all agents, one user for each principal.
 
 mod client;
 pub(crate) mod jwt;

@@ -1,10 +1,11 @@
 //! What the NATS servers of a fleet are given.
 
 use std::path::Path;
-use std::time::SystemTime;
+use std::time::{Duration, SystemTime};
 
 use nkeys::KeyPair;
 use rcgen::{CertificateParams, ExtendedKeyUsagePurpose};
+use serde_json::json;
 
 use super::jwt;
 use crate::authority::AUTHORITY;
@@ -12,6 +13,10 @@ use crate::files::{CERTIFICATE, KEY};
 use crate::{Authority, Error, Files};
 
 const ACCOUNTS: &str = "accounts.conf";
+/// What leads from the agents' account into the hub's. Each user has its own part of it.
+const IMPORTS: [&str; 2] = ["fleet.>", "$JS.API.CONSUMER.MSG.NEXT.>"];
+/// How long a server keeps the way back to an agent after the request or its last answer.
+const ANSWERS: Duration = Duration::from_secs(10);
 
 /// Adds the accounts, and the certificate by which servers know each other.
 pub(crate) fn complete(
@@ -41,15 +46,29 @@ pub(crate) fn complete(
 
 /// The operator's key is not kept: there will be no other accounts.
 fn accounts(account: &KeyPair, system: &KeyPair) -> Result<String, Error> {
-    let operator = KeyPair::new_operator();
+    let (operator, agents) = (KeyPair::new_operator(), jwt::agents_key(account)?);
+    // One export for all imports: no message passes an export twice, so no answer can be aimed back at the hub.
+    let export = json!({
+        "type": "service", "subject": ">", "response_type": "Stream", "response_threshold": ANSWERS.as_nanos() as u64,
+    });
+    let imports = IMPORTS
+        .map(|subject| json!({"type": "service", "subject": subject, "account": account.public_key()}));
     Ok(format!(
         "operator: \"{}\"\nsystem_account: {system_key}\nresolver: MEMORY\n\
-         resolver_preload: {{\n  {system_key}: \"{}\"\n  {}: \"{}\"\n}}\n\
+         resolver_preload: {{\n  {system_key}: \"{}\"\n  {}: \"{}\"\n  {}: \"{}\"\n}}\n\
          # A user's JWT names its subjects, and comes in one line.\nmax_control_line: 16384\n",
         jwt::operator(&operator, system)?,
-        jwt::account(&operator, "SYS", system, &[])?,
+        jwt::account(&operator, "SYS", system, &[], json!({}))?,
         account.public_key(),
-        jwt::account(&operator, "fleetgate", account, &["mem_storage", "disk_storage"])?,
+        jwt::account(
+            &operator,
+            "fleetgate",
+            account,
+            &["mem_storage", "disk_storage"],
+            json!({"exports": [export]})
+        )?,
+        agents.public_key(),
+        jwt::account(&operator, "fleetgate agents", &agents, &[], json!({"imports": imports}))?,
         system_key = system.public_key(),
     ))
 }

@@ -5,4 +5,5 @@
 mod hub;
 mod members;
 mod nats;
+mod replies;
 mod tokens;

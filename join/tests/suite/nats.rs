@@ -36,8 +36,8 @@ async fn a_cluster_has_its_own_subjects_only() {
     translator.publish("fleet.subscribed", "".into()).await.unwrap();
     next(&mut all).await;
 
-    let mut own = east.subscribe("fleet.feedback.east").await.unwrap();
-    for subject in ["fleet.feedback.west", "_INBOX.west.>", &event("west"), ">"] {
+    let mut own = east.subscribe("_INBOX.east.a").await.unwrap();
+    for subject in ["fleet.heartbeat.west", "_INBOX.west.>", &event("west"), ">"] {
         let _theirs = east.subscribe(subject.to_owned()).await.unwrap();
         logged(&hub, &format!("Subject {subject:?}")).await;
     }
@@ -46,7 +46,9 @@ async fn a_cluster_has_its_own_subjects_only() {
     }
     assert_eq!(next(&mut all).await, event("east"));
     logged(&hub, "Subject \"$KV.clusters.west\"").await;
-    translator.publish("fleet.feedback.east", "".into()).await.unwrap();
+    east.publish_with_reply("fleet.heartbeat.east", "_INBOX.east.a", "".into()).await.unwrap();
+    let request = timeout(DEADLINE, all.next()).await.unwrap().unwrap();
+    translator.publish(request.reply.unwrap(), "".into()).await.unwrap();
     next(&mut own).await;
 
     assert!(agent.nats_system(&hub.nats.urls()).await.unwrap().is_none());

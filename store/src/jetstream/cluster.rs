@@ -9,6 +9,7 @@ use tokio::sync::Mutex;
 
 use super::api::{Stream, TIMEOUT, code, retried, unavailable};
 use super::consumer::Selection;
+use super::inventories::{self, consumer_name};
 use super::publish::{self, Anchor, Outgoing};
 use super::subject::{cluster_filter, escape, partition_of, stream_name};
 use crate::Error;
@@ -28,26 +29,22 @@ pub struct Permissions {
 
 /// All that a cluster's agent needs. Its client must have the inbox prefix `_INBOX.<cluster>`.
 ///
-/// NATS does not check reply subjects; `docs/adr/0029-jetstream.md` says what that leaves open.
+/// NATS does not check reply subjects, so these confine only a user of another account than that of the streams:
+/// see `docs/adr/0029-jetstream.md`.
 pub fn permissions(cluster: &ClusterId, partitions: u16) -> Permissions {
     let partition = partition_of(cluster, partitions);
     let (own, name) = (cluster_filter(partition, cluster), escape(&cluster.0));
     let consumer = format!("{}.{}", stream_name(partition), consumer_name(cluster));
     Permissions {
         publish: vec![
-            format!("$JS.API.CONSUMER.CREATE.{consumer}.{own}"),
+            inventories::subject(cluster),
             format!("$JS.API.CONSUMER.MSG.NEXT.{consumer}"),
-            format!("$JS.API.CONSUMER.DELETE.{consumer}"),
             own,
             format!("fleet.heartbeat.{name}"),
             format!("fleet.owners.{}.{name}", partition.0),
         ],
-        subscribe: vec![format!("_INBOX.{name}.>"), format!("fleet.feedback.{name}")],
+        subscribe: vec![format!("_INBOX.{name}.>")],
     }
-}
-
-fn consumer_name(cluster: &ClusterId) -> String {
-    format!("agent-{}", escape(&cluster.0))
 }
 
 /// One cluster's part of its partition's log, for its one writer. Calls take turns.
@@ -71,7 +68,7 @@ impl ClusterLog {
     /// The newest event of each key that is not deleted, in the log's order. Sweeps are not looked at.
     ///
     /// # Errors
-    /// [`Error::Unavailable`], also while there is no stream.
+    /// [`Error::Unavailable`], also while there is no stream, or no process has [`Streams`](super::Streams).
     pub async fn inventory(&self) -> Result<Vec<Event>, Error> {
         let mut anchor = self.anchor.lock().await;
         let (last, events) = retried(|| self.list()).await?;
@@ -80,11 +77,12 @@ impl ClusterLog {
     }
 
     async fn list(&self) -> Result<(Anchor, Vec<Event>), Error> {
-        let (filter, name) = (cluster_filter(self.partition, &self.cluster), consumer_name(&self.cluster));
+        let filter = cluster_filter(self.partition, &self.cluster);
         let known = self.last_sequence(&filter).await?;
         let mut anchor = Anchor { filter: filter.clone(), sequence: 0 };
         let mut newest = HashMap::new();
-        let own = Selection { stream: &self.stream, filters: slice::from_ref(&filter), name: Some(&name) };
+        let own =
+            Selection { stream: &self.stream, filters: slice::from_ref(&filter), agent: Some(&self.cluster) };
         own.scan_newest(known, |stored| {
             anchor = Anchor { filter: stored.message.subject.to_string(), sequence: stored.sequence };
             newest.extend(stored.entry(self.partition).map(|entry| (entry.1.key.clone(), entry)));

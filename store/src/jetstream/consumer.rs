@@ -5,18 +5,19 @@ use std::time::Duration;
 use async_nats::{HeaderMap, Message, StatusCode, Subscriber};
 use bytes::Bytes;
 use futures_util::StreamExt;
-use proto::{Partition, Revision};
-use serde_json::json;
+use proto::{ClusterId, Partition, Revision};
+use serde_json::{Value, json};
 
 use super::api::{Stream, number, unavailable};
 use super::subject::decode;
+use super::{inventories, unreadable};
 use crate::Error;
 use crate::log::{Entry, random_identity};
 
 /// A pull ends after this, which shows that the consumer lives.
 const EXPIRY: Duration = Duration::from_secs(1);
 /// A consumer that says nothing for this long is given up.
-const SILENCE: Duration = Duration::from_secs(3);
+pub(super) const SILENCE: Duration = Duration::from_secs(3);
 /// The server removes a consumer that nobody pulls from.
 const ABANDONED: Duration = Duration::from_secs(30);
 const PULL_MESSAGES: usize = 512;
@@ -49,36 +50,27 @@ pub(super) enum Start {
 pub(super) struct Selection<'a> {
     pub(super) stream: &'a Stream,
     pub(super) filters: &'a [String],
-    /// The consumer's name, where permissions allow only one.
-    pub(super) name: Option<&'a str>,
+    /// The cluster whose agent reads. The hub makes its consumer.
+    pub(super) agent: Option<&'a ClusterId>,
 }
 
 impl<'a> Selection<'a> {
     pub(super) fn new(stream: &'a Stream, filters: &'a [String]) -> Self {
-        Selection { stream, filters, name: None }
+        Selection { stream, filters, agent: None }
     }
 
-    pub(super) async fn consume(self, start: Start) -> Result<Consumer, Error> {
+    /// Makes a consumer, and gives what NATS says of it.
+    pub(super) async fn create(self, name: &str, start: Start) -> Result<Value, Error> {
         let stream = self.stream;
-        let name = match self.name {
-            Some(name) => name.to_owned(),
-            None => random_identity().map_err(unavailable)?.to_string(),
-        };
-        let path = format!("{}.{name}", stream.name);
-        if self.name.is_some() {
-            // Nobody answers for one on a dead server. If the old one stays, its count of deliveries tells.
-            let subject = format!("$JS.API.CONSUMER.DELETE.{path}");
-            let _ = stream.request(subject, HeaderMap::new(), Bytes::new(), SILENCE).await;
-        }
         let mut config = json!({
             "name": name, "ack_policy": "none", "deliver_policy": "last_per_subject",
             "num_replicas": 1, "mem_storage": true, "inactive_threshold": ABANDONED.as_nanos() as u64,
         });
         if let Start::After(sequence) = start {
             config["deliver_policy"] = json!("by_start_sequence");
-            config["opt_start_seq"] = json!(sequence + 1);
+            config["opt_start_seq"] = json!(sequence.saturating_add(1));
         }
-        let mut subject = format!("$JS.API.CONSUMER.CREATE.{path}");
+        let mut subject = format!("$JS.API.CONSUMER.CREATE.{}.{name}", stream.name);
         if let [filter] = self.filters {
             config["filter_subject"] = json!(filter);
             subject = format!("{subject}.{filter}");
@@ -86,18 +78,31 @@ impl<'a> Selection<'a> {
             config["filter_subjects"] = json!(self.filters);
         }
         let body = json!({ "stream_name": stream.name, "config": config, "action": "create" });
-        let made = stream.request(subject, HeaderMap::new(), body.to_string().into(), SILENCE).await?.ok()?;
+        stream.request(subject, HeaderMap::new(), body.to_string().into(), SILENCE).await?.ok()
+    }
+
+    pub(super) async fn consume(self, start: Start) -> Result<Consumer, Error> {
+        let stream = self.stream;
+        let (made, name) = if let Some(cluster) = self.agent {
+            (inventories::ask(stream, cluster, start).await?, inventories::consumer_name(cluster))
+        } else {
+            let name = random_identity().map_err(unavailable)?.to_string();
+            (self.create(&name, start).await?, name)
+        };
+        let path = format!("{}.{name}", stream.name);
         if number(&made["delivered"]["consumer_seq"]) > 0 {
             return Err(unavailable(format!("consumer {path} is in use")));
         }
         let inbox = stream.client.new_inbox();
         let messages = stream.client.subscribe(inbox.clone()).await.map_err(unavailable)?;
-        let (pending, is_named) = (number(&made["num_pending"]), self.name.is_some());
+        let (pending, is_named) = (number(&made["num_pending"]), self.agent.is_some());
         Ok(Consumer {
             stream: stream.clone(),
             path,
             is_named,
+            filters: self.filters.to_vec(),
             start,
+            after: if let Start::After(sequence) = start { sequence } else { 0 },
             inbox,
             messages,
             asked: 0,
@@ -155,7 +160,10 @@ pub(super) struct Consumer {
     /// `<stream>.<consumer>`.
     path: String,
     is_named: bool,
+    filters: Vec<String>,
     start: Start,
+    /// The sequence that the next message follows.
+    after: u64,
     inbox: String,
     messages: Subscriber,
     /// Messages that the current pull may still bring.
@@ -170,17 +178,19 @@ impl Consumer {
     pub(super) async fn next(&mut self) -> Result<Option<Stored>, Error> {
         loop {
             let message = tokio::time::timeout(SILENCE, self.receive()).await;
-            let message = message.map_err(|_| self.failed("it is silent"))??;
+            let message = message.map_err(|_| self.silent())??;
             if let Some([sequence, delivered, unix_nanos, pending]) =
                 message.reply.as_deref().and_then(position)
             {
-                if delivered <= self.delivered {
+                // An agent's consumer counts from the start if a late request made it anew.
+                if delivered <= self.delivered && !self.is_named {
                     continue;
                 }
                 if delivered != self.delivered + 1 {
                     return Err(self.failed("a message was lost on the way"));
                 }
                 (self.delivered, self.pending, self.asked) = (delivered, pending, self.asked - 1);
+                self.after = sequence;
                 return Ok(Some(Stored { sequence, unix_nanos, message }));
             }
             let said = message.description.as_deref().unwrap_or("it is gone");
@@ -227,6 +237,14 @@ impl Consumer {
         self.messages.next().await.ok_or(Error::Closed)
     }
 
+    /// The cause may be a message that ended the connection, and would do so again.
+    fn silent(&self) -> Error {
+        if !self.is_named {
+            tokio::spawn(unreadable::delete(self.stream.clone(), self.filters.clone(), self.after));
+        }
+        self.failed("it is silent")
+    }
+
     fn failed(&self, reason: &str) -> Error {
         unavailable(format!("consumer {}: {reason}", self.path))
     }
@@ -234,7 +252,7 @@ impl Consumer {
 
 impl Drop for Consumer {
     fn drop(&mut self) {
-        // A late delete would hit the next consumer of the same name.
+        // An agent may not delete its consumer.
         if !self.is_named
             && let Ok(runtime) = tokio::runtime::Handle::try_current()
         {

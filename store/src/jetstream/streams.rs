@@ -5,11 +5,12 @@ use std::{sync::Arc, time::Duration};
 use async_nats::{Client, jetstream::kv};
 use proto::Partition;
 use serde_json::{Value, json};
+use tokio::task::JoinSet;
 
 use super::api::{Stream, code, number, retried, unavailable, unsuitable};
 use super::bucket::{Bucket, FLOORS, LEASES};
 use super::subject::{prefix, stream_name};
-use super::{JetStreamLog, preflight};
+use super::{JetStreamLog, inventories, preflight};
 use crate::{Error, log::random_identity};
 
 /// Keys of a stream's metadata.
@@ -53,11 +54,12 @@ impl Default for Settings {
     }
 }
 
-/// The streams and buckets of a fleet.
+/// The streams and buckets of a fleet. While a clone or one of its logs lives, it makes the consumers of agents.
 #[derive(Clone, Debug)]
 pub struct Streams {
     pub(super) client: Client,
     pub(super) settings: Arc<Settings>,
+    _inventories: Arc<JoinSet<()>>,
 }
 
 impl Streams {
@@ -67,7 +69,11 @@ impl Streams {
     /// [`Error::Unsuitable`] names the remedy, and leaves no new stream. After [`Error::Unavailable`], call it again.
     pub async fn provision(client: Client, settings: Settings) -> Result<Streams, Error> {
         preflight::check(&client, &settings).await?;
-        let streams = Streams { client, settings: Arc::new(Settings { system: None, ..settings }) };
+        let streams = Streams {
+            client,
+            settings: Arc::new(Settings { system: None, ..settings }),
+            _inventories: Arc::default(),
+        };
         // All go in the same order, so the first stream decides between rivals with different settings.
         let buckets = [FLOORS, LEASES].map(|name| streams.bucket_plan(name));
         let logs = (0..streams.partitions()).map(|partition| streams.log_plan(Partition(partition)));
@@ -91,7 +97,8 @@ impl Streams {
                 stream.call("UPDATE", config).await?.ok()?;
             }
         }
-        Ok(streams)
+        let task = inventories::serve(streams.client.clone(), streams.partitions()).await?;
+        Ok(Streams { _inventories: Arc::new(task), ..streams })
     }
 
     /// How many partitions the fleet has.

@@ -17,7 +17,7 @@ use tempfile::TempDir;
 
 const PATIENCE: Duration = Duration::from_secs(180);
 
-/// Servers with the users `hub` and `system`, and `east` and `west` with the permissions of agents.
+/// Servers with the users `hub` and `system`, and `east` and `west` with the account and permissions of agents.
 struct Bed {
     nats: Nats,
     hub: Client,
@@ -29,9 +29,13 @@ impl Bed {
     async fn start(servers: usize, extra: &str) -> Option<Bed> {
         let (program, dir) = (needs::nats_server()?, tempfile::tempdir().unwrap());
         let [east, west] = ["east", "west"].map(user);
+        let [fleet, pulls] = ["fleet.>", "$JS.API.CONSUMER.MSG.NEXT.>"]
+            .map(|subject| format!("{{service: {{account: FLEET, subject: {subject:?}}}}}"));
         let config = format!(
             "system_account: SYS\naccounts {{\nSYS {{ users: [{{user: system, password: x}}] }}\n\
-             FLEET {{ jetstream: enabled, users: [{{user: hub, password: x}}, {east}, {west}] }}\n}}\n{}",
+             FLEET {{ jetstream: enabled, users: [{{user: hub, password: x}}]\n\
+             exports: [{{service: \">\", response_type: stream}}] }}\n\
+             AGENTS {{ users: [{east}, {west}], imports: [{fleet}, {pulls}] }}\n}}\n{}",
             extra.replace("DIR", &format!("{:?}", dir.path()))
         );
         let nats = Nats::start(&program, dir.path(), servers, &config).unwrap();

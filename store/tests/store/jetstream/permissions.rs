@@ -1,5 +1,7 @@
 //! Cluster `east` attacks cluster `west`, which is in the same partition.
 
+use std::io::Write;
+
 use async_nats::{Client, HeaderMap};
 use proto::{Change, Event, Partition, Revision};
 use serde_json::{Value, json};
@@ -7,11 +9,7 @@ use store::EventLog;
 use store::jetstream::{JetStreamLog, subject_of};
 use tokio::sync::mpsc;
 
-use super::{Bed, connect, options, soon, until, upsert};
-
-const CREATE: &str = "$JS.API.CONSUMER.CREATE.FLEET_0.agent-east.fleet.v1.0.east.>";
-const NEXT: &str = "$JS.API.CONSUMER.MSG.NEXT.FLEET_0.agent-east";
-const OWN: &str = "fleet.v1.0.east.>";
+use super::{Bed, connect, options, publish, settled, soon, until, upsert};
 
 fn subject(cluster: &str) -> String {
     subject_of(Partition(0), &upsert(cluster, "a", 1).key)
@@ -33,11 +31,6 @@ async fn is_taken(client: &Client, subject: &str, headers: HeaderMap, payload: V
     serde_json::from_slice::<Value>(&answer.payload).unwrap()["error"].is_null()
 }
 
-async fn makes_consumer(client: &Client, config: Value) -> bool {
-    let body = json!({ "stream_name": "FLEET_0", "config": config });
-    is_taken(client, CREATE, HeaderMap::new(), body.to_string().into()).await
-}
-
 #[tokio::test]
 async fn subjects_of_others_are_denied() {
     let Some(bed) = Bed::start(1, "").await else { return };
@@ -55,21 +48,21 @@ async fn subjects_of_others_are_denied() {
     for subject in [
         &subject("west"),
         "fleet.heartbeat.west",
-        "fleet.feedback.west",
+        "fleet.inventory.west",
         "$KV.fleetgate-leases.lease.0",
         "$JS.API.STREAM.INFO.FLEET_0",
         "$JS.API.STREAM.PURGE.FLEET_0",
         "$JS.API.STREAM.MSG.GET.FLEET_0",
         "$JS.API.DIRECT.GET.FLEET_0",
         "$JS.API.CONSUMER.CREATE.FLEET_0.agent-east",
-        "$JS.API.CONSUMER.CREATE.FLEET_0.agent-east.fleet.v1.0.*.>",
+        "$JS.API.CONSUMER.CREATE.FLEET_0.agent-east.fleet.v1.0.east.>",
         "$JS.API.CONSUMER.MSG.NEXT.FLEET_0.agent-west",
         "$JS.API.CONSUMER.DELETE.FLEET_0.agent-west",
     ] {
         east.publish(subject.to_owned(), "".into()).await.unwrap();
         denied(subject).await;
     }
-    for subject in [">", "fleet.v1.0.west.>", "_INBOX.*.>", "fleet.feedback.west"] {
+    for subject in [">", "fleet.v1.0.west.>", "_INBOX.*.>", "fleet.heartbeat.west"] {
         let _subscription = east.subscribe(subject).await.unwrap();
         denied(subject).await;
     }
@@ -81,16 +74,12 @@ async fn subjects_of_others_are_denied() {
 async fn consumers_and_headers_reach_no_other_cluster() {
     let Some(bed) = Bed::start(1, "").await else { return };
     let (log, east) = (victim(&bed).await, connect(&bed.nats, "east").await);
-    for config in [
-        json!({}),
-        json!({ "filter_subject": subject("west") }),
-        json!({ "filter_subject": OWN, "filter_subjects": [subject("west")] }),
-        json!({ "filter_subject": OWN, "durable_name": "agent-west" }),
-        json!({ "filter_subject": OWN, "deliver_subject": subject("west") }),
-    ] {
-        assert!(!makes_consumer(&east, config.clone()).await, "{config}");
-    }
-    assert!(makes_consumer(&east, json!({ "filter_subject": OWN })).await);
+    let wish = json!({ "after": 0, "filter_subject": subject("west"), "deliver_subject": "elsewhere" });
+    bed.agent("east").await.publish(&[upsert("east", "a", 1)]).await.unwrap();
+    assert!(is_taken(&east, "fleet.inventory.east", HeaderMap::new(), wish.to_string().into()).await);
+    let made = bed.api("CONSUMER.INFO.FLEET_0.agent-east").await;
+    assert_eq!(made["config"]["filter_subject"], "fleet.v1.0.east.>");
+    assert!(made["config"]["deliver_subject"].is_null() && made["num_pending"] == 1, "{made}");
     let target = subject("west");
     let schedule = [("Nats-Schedule", "@at 2020-01-01T00:00:00Z"), ("Nats-Schedule-Target", &target)];
     for pairs in [&[("Nats-Rollup", "all")][..], &schedule] {
@@ -118,17 +107,24 @@ async fn a_forgery_is_unknown_and_its_senders() {
     assert!(is_untouched(&log).await);
 }
 
-/// NATS does not check reply subjects, so its own answer does land under the other's key: see ADR 29.
 #[tokio::test]
-async fn a_reply_subject_disturbs_but_forges_nothing() {
+async fn messages_that_end_a_readers_connection_are_deleted() {
     let Some(bed) = Bed::start(1, "").await else { return };
-    let (log, east) = (victim(&bed).await, connect(&bed.nats, "east").await);
-    let forged = upsert("west", "a", 2);
-    east.publish_with_reply(subject("east"), subject("west"), forged.encode().into()).await.unwrap();
-    assert!(makes_consumer(&east, json!({ "filter_subject": OWN })).await);
-    east.publish_with_reply(NEXT, subject("west"), "1".into()).await.unwrap();
+    let (log, west) = (victim(&bed).await, bed.agent("west").await);
+    let mut east = std::net::TcpStream::connect(bed.nats.urls()[0].trim_start_matches("nats://")).unwrap();
+    east.write_all(b"CONNECT {\"user\":\"east\",\"pass\":\"x\",\"headers\":true,\"pedantic\":false}\r\n")
+        .unwrap();
+    let malformed = b"PUB fleet.v1.0.east.a.b.\xff 1\r\nx\r\n\
+        HPUB fleet.v1.0.east.a.b.c 18 18\r\nNATS/1.0\r\na: \xff\r\n\r\n\r\n\
+        HPUB fleet.v1.0.east.a.b.d 18 18\r\nNATS/1.0\r\nabcd\r\n\r\n\r\n";
+    east.write_all(malformed).unwrap();
     until(async || log.head().await.unwrap() == Revision(4)).await;
-    let mut state = log.state_of(&forged.key.cluster, Revision(4)).await.unwrap();
-    state.retain(|(_, event)| !matches!(event.change, Change::Unknown(_)));
-    assert_eq!(state, [(Revision(1), upsert("west", "a", 1))]);
+    assert_eq!(settled(|| log.current()).await.unwrap().1, [(Revision(1), upsert("west", "a", 1))]);
+
+    // A follower gets past them too, and the batch behind them stays.
+    east.write_all(malformed).unwrap();
+    until(async || log.head().await.is_ok_and(|head| head == Revision(7))).await;
+    publish(&west, &[upsert("west", "b", 1), upsert("west", "c", 1)]).await;
+    soon(log.watch_head().wait_for(|head| *head == Revision(9))).await.unwrap();
+    assert_eq!(settled(|| log.current()).await.unwrap().1.len(), 3);
 }
