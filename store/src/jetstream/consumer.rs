@@ -178,7 +178,8 @@ impl Consumer {
     pub(super) async fn next(&mut self) -> Result<Option<Stored>, Error> {
         loop {
             let message = tokio::time::timeout(SILENCE, self.receive()).await;
-            let message = message.map_err(|_| self.silent())??;
+            let Ok(message) = message else { return Err(self.stuck("it is silent").await) };
+            let message = message?;
             if let Some([sequence, delivered, unix_nanos, pending]) =
                 message.reply.as_deref().and_then(position)
             {
@@ -187,7 +188,7 @@ impl Consumer {
                     continue;
                 }
                 if delivered != self.delivered + 1 {
-                    return Err(self.failed("a message was lost on the way"));
+                    return Err(self.stuck("a message was lost on the way").await);
                 }
                 (self.delivered, self.pending, self.asked) = (delivered, pending, self.asked - 1);
                 self.after = sequence;
@@ -213,7 +214,7 @@ impl Consumer {
                 return Ok(stored);
             }
         }
-        Err(self.failed("it stays behind its stream"))
+        Err(self.stuck("it stays behind its stream").await)
     }
 
     async fn receive(&mut self) -> Result<Message, Error> {
@@ -238,11 +239,13 @@ impl Consumer {
     }
 
     /// The cause may be a message that ended the connection, and would do so again.
-    fn silent(&self) -> Error {
+    pub(super) async fn stuck(&self, reason: &str) -> Error {
         if !self.is_named {
-            tokio::spawn(unreadable::delete(self.stream.clone(), self.filters.clone(), self.after));
+            let deletion = unreadable::delete(self.stream.clone(), self.filters.clone(), self.after);
+            // The next consumer would cut it short. It goes on alone if it takes long, as in an election.
+            let _ = tokio::time::timeout(EXPIRY, tokio::spawn(deletion)).await;
         }
-        self.failed("it is silent")
+        self.failed(reason)
     }
 
     fn failed(&self, reason: &str) -> Error {

@@ -119,7 +119,7 @@ async fn receive(log: &Log, is_reported: &mut bool) -> Result<Infallible, Error>
         match consumer.next().await? {
             Some(stored) if log.tail.push(log.partition, &stored) => {}
             Some(_) => return rename(log).await,
-            None if last() < head => return Err(unavailable("the consumer stays behind its stream")),
+            None if last() < head => return Err(consumer.stuck("it stays behind its stream").await),
             None => {
                 head = checked_head(log).await?;
                 log.tail.raise_head(head);
