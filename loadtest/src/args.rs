@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Parser, Subcommand, ValueEnum};
 
+use crate::fleet::FleetLoad;
 use crate::objects::{Files, Hosts};
 
 /// Measures fleetgate through real Envoys, against the floor that Envoy itself sets or against plain RDS.
@@ -18,6 +19,7 @@ use crate::objects::{Files, Hosts};
   cargo run --release -p loadtest -- tables --routes 100,1000,10000,100000 --plot tables.svg
   cargo run --release -p loadtest -- requests --check
   cargo run --release -p loadtest -- refusals --edits 5000 --seed 1
+  cargo run --release -p loadtest -- fleet --scenario loadtest/scenarios/steady-churn.args
   cargo xtask testbed shell -- target/release/loadtest cluster"
 )]
 pub(crate) struct Cli {
@@ -38,6 +40,8 @@ pub(crate) enum Command {
     Tables(TablesLoad),
     /// fleetgate in a cluster: objects taken by the API server -> answers and statuses
     Cluster(ClusterLoad),
+    /// A real hub under many synthetic clusters: event -> ACK by hop, CPU, memory, bytes, and how they grow
+    Fleet(Box<FleetLoad>),
     /// Small tables against one table a listener (plain RDS): CPU a request and requests a second
     Requests(RequestsLoad),
     /// Random good and bad edits: what is good is live, what is bad alone is blamed; ends at the first fault

@@ -21,6 +21,8 @@ const READY_LIMIT: Duration = Duration::from_secs(300);
 #[derive(Clone, Debug)]
 pub(crate) struct Setup {
     pub(crate) binary: PathBuf,
+    /// `standalone`, or `agent` and its own flags.
+    pub(crate) command: String,
     pub(crate) config: PathBuf,
     pub(crate) state: PathBuf,
     pub(crate) xds: u16,
@@ -48,7 +50,7 @@ impl Setup {
     }
 }
 
-/// A running `fleetgate standalone`.
+/// A running `fleetgate standalone` or `fleetgate agent`.
 #[derive(Debug)]
 pub(crate) struct ControlPlane {
     pub(crate) process: Process,
@@ -62,7 +64,8 @@ impl ControlPlane {
     /// If it cannot be started.
     pub(crate) fn start(setup: &Setup, log: &Path) -> anyhow::Result<ControlPlane> {
         let mut command = Command::new(&setup.binary);
-        command.arg("standalone").arg("--config").arg(&setup.config).arg("--state-dir").arg(&setup.state);
+        command.args(setup.command.split_whitespace());
+        command.arg("--config").arg(&setup.config).arg("--state-dir").arg(&setup.state);
         command.args(["--xds", &loopback(setup.xds), "--admin", &loopback(setup.admin)]);
         command.args(["--envoy", "none", "--log", "warn"]);
         let process = Process::start("fleetgate", &mut command, log)?;

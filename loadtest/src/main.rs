@@ -10,6 +10,7 @@ mod coldstart;
 mod control_plane;
 mod directory;
 mod envoy;
+mod fleet;
 mod floor;
 mod metrics;
 mod objects;
@@ -61,6 +62,7 @@ fn run(command: &Command) -> anyhow::Result<ExitCode> {
         Command::Coldstart(load) => against_floor(load, "coldstart", coldstart),
         Command::Tables(load) => compare_tables(load),
         Command::Cluster(load) => cluster::run(load),
+        Command::Fleet(load) => fleet::run(load),
         Command::Requests(load) => compare_requests(load),
         Command::Refusals(load) => refuse(load),
     }

@@ -39,6 +39,20 @@ impl Metrics {
         sums
     }
 
+    /// The bounds of a histogram's series with this `label="value"`, ascending, each with the samples up to it since `before`.
+    pub(crate) fn buckets(&self, before: &Metrics, name: &str, pair: &str) -> Vec<(f64, f64)> {
+        let [now, old] = [self, before].map(|all| {
+            let series = all.series.iter().filter(|(_, labels, _)| labels.contains(pair));
+            Metrics { series: series.cloned().collect() }.by_label(name, "le")
+        });
+        let grown = now
+            .iter()
+            .filter_map(|(bound, count)| Some((bound.parse().ok()?, count - old.get(bound).unwrap_or(&0.0))));
+        let mut buckets: Vec<(f64, f64)> = grown.collect();
+        buckets.sort_by(|a, b| a.0.total_cmp(&b.0));
+        buckets
+    }
+
     /// What a counter has grown by since `before`, by a label; what has not grown is left out.
     pub(crate) fn growth(&self, before: &Metrics, name: &str, label: &str) -> BTreeMap<String, f64> {
         let old = before.by_label(name, label);

@@ -1,4 +1,4 @@
-//! Figures against the number of routes, as an SVG.
+//! Figures against a number, such as that of routes, as an SVG.
 
 use std::fmt::Write as _;
 
@@ -11,6 +11,18 @@ const RIGHT: f64 = 150.0;
 const TOP: f64 = 40.0;
 const BOTTOM: f64 = 60.0;
 
+/// What has a place on the horizontal axis.
+pub(crate) trait Point {
+    /// That place.
+    fn x(&self) -> usize;
+}
+
+impl<R: Run> Point for R {
+    fn x(&self) -> usize {
+        self.routes()
+    }
+}
+
 /// A line of the plot.
 pub(crate) struct Line<R> {
     pub(crate) name: &'static str,
@@ -19,7 +31,7 @@ pub(crate) struct Line<R> {
     pub(crate) value: fn(&R) -> Option<f64>,
 }
 
-/// The axis of the figures, milliseconds.
+/// The axis of the figures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Axis {
     /// From 0.
@@ -38,8 +50,8 @@ struct Scale {
 }
 
 impl Scale {
-    fn over<R: Run>(runs: &[&R], lines: &[Line<R>], axis: Axis) -> Scale {
-        let routes = || runs.iter().map(|run| (run.routes().max(1) as f64).log10());
+    fn over<R: Point>(runs: &[&R], lines: &[Line<R>], axis: Axis) -> Scale {
+        let routes = || runs.iter().map(|run| (run.x().max(1) as f64).log10());
         let values = || runs.iter().flat_map(|run| lines.iter().filter_map(|line| (line.value)(run)));
         let from = routes().fold(f64::INFINITY, f64::min);
         let to = routes().fold(f64::NEG_INFINITY, f64::max);
@@ -89,16 +101,27 @@ fn round_up(value: f64) -> f64 {
 }
 
 /// Draws the lines; routes on a logarithmic axis.
-pub(crate) fn svg<R: Run>(title: &str, lines: &[Line<R>], axis: Axis, runs: &[R]) -> String {
+pub(crate) fn svg<R: Point>(title: &str, lines: &[Line<R>], axis: Axis, runs: &[R]) -> String {
+    labelled(title, ["routes", "ms"], lines, axis, runs)
+}
+
+/// The same with other names of the horizontal and the vertical axis.
+pub(crate) fn labelled<R: Point>(
+    title: &str,
+    names: [&str; 2],
+    lines: &[Line<R>],
+    axis: Axis,
+    runs: &[R],
+) -> String {
     let mut sorted: Vec<&R> = runs.iter().collect();
-    sorted.sort_by_key(|run| run.routes());
+    sorted.sort_by_key(|run| run.x());
     let scale = Scale::over(&sorted, lines, axis);
     let mut out = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {WIDTH} {HEIGHT}\" font-family=\"sans-serif\" \
          font-size=\"12\">\n<rect width=\"{WIDTH}\" height=\"{HEIGHT}\" fill=\"white\"/>\n"
     );
     text(&mut out, LEFT, 22.0, "start", &escape(title));
-    axes(&mut out, &scale, &sorted);
+    axes(&mut out, &scale, &sorted, names);
     let mut labels = Vec::new();
     for line in lines {
         draw(&mut out, &scale, &sorted, line, &mut labels);
@@ -107,7 +130,7 @@ pub(crate) fn svg<R: Run>(title: &str, lines: &[Line<R>], axis: Axis, runs: &[R]
     out
 }
 
-fn axes<R: Run>(out: &mut String, scale: &Scale, runs: &[&R]) {
+fn axes<R: Point>(out: &mut String, scale: &Scale, runs: &[&R], [across, up]: [&str; 2]) {
     let (right, bottom) = (WIDTH - RIGHT, HEIGHT - BOTTOM);
     for ms in scale.ticks() {
         let y = scale.y(ms);
@@ -116,7 +139,7 @@ fn axes<R: Run>(out: &mut String, scale: &Scale, runs: &[&R]) {
     }
     let _ = writeln!(out, "<path d=\"M{LEFT} {TOP}V{bottom}H{right}\" fill=\"none\" stroke=\"black\"/>");
     let mut seen = Vec::new();
-    for routes in runs.iter().map(|run| run.routes()) {
+    for routes in runs.iter().map(|run| run.x()) {
         if !seen.contains(&routes) {
             let x = scale.x(routes);
             let _ = writeln!(out, "<path d=\"M{x:.1} {bottom}v5\" stroke=\"black\"/>");
@@ -124,13 +147,13 @@ fn axes<R: Run>(out: &mut String, scale: &Scale, runs: &[&R]) {
             seen.push(routes);
         }
     }
-    text(out, f64::midpoint(LEFT, right), bottom + 42.0, "middle", "routes");
-    text(out, LEFT - 8.0, TOP - 8.0, "end", "ms");
+    text(out, f64::midpoint(LEFT, right), bottom + 42.0, "middle", across);
+    text(out, LEFT - 8.0, TOP - 8.0, "end", up);
 }
 
-fn draw<R: Run>(out: &mut String, scale: &Scale, runs: &[&R], line: &Line<R>, labels: &mut Vec<f64>) {
+fn draw<R: Point>(out: &mut String, scale: &Scale, runs: &[&R], line: &Line<R>, labels: &mut Vec<f64>) {
     let points: Vec<(f64, f64)> =
-        runs.iter().filter_map(|run| Some((scale.x(run.routes()), scale.y((line.value)(run)?)))).collect();
+        runs.iter().filter_map(|run| Some((scale.x(run.x()), scale.y((line.value)(run)?)))).collect();
     let Some((_, last)) = points.last() else { return };
     let path: Vec<String> = points.iter().map(|(x, y)| format!("{x:.1},{y:.1}")).collect();
     let Line { name, colour, dash, .. } = line;

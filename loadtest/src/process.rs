@@ -32,7 +32,7 @@ pub(crate) struct Process {
     name: String,
     log: std::path::PathBuf,
     started: Instant,
-    cpu_by_thread: HashMap<String, u64>,
+    usage: Usage,
 }
 
 impl Process {
@@ -50,8 +50,8 @@ impl Process {
             .stderr(err)
             .spawn()
             .with_context(|| format!("cannot start {}", command.get_program().display()))?;
-        let cpu_by_thread = HashMap::new();
-        Ok(Process { child, name: name.into(), log: log.into(), started, cpu_by_thread })
+        let usage = Usage::of(child.id());
+        Ok(Process { child, name: name.into(), log: log.into(), started, usage })
     }
 
     /// When it was started.
@@ -95,23 +95,14 @@ impl Process {
         }
     }
 
-    /// CPU time used so far by all threads, nanoseconds. Threads that have ended count with what they
-    /// had at the last call.
+    /// See [`Usage::cpu_ns`].
     pub(crate) fn cpu_ns(&mut self) -> u64 {
-        let tasks = fs::read_dir(format!("/proc/{}/task", self.child.id()));
-        for task in tasks.into_iter().flatten().flatten() {
-            let used = fs::read_to_string(task.path().join("schedstat")).ok();
-            if let Some(used) = used.and_then(|text| text.split(' ').next()?.parse().ok()) {
-                self.cpu_by_thread.insert(task.file_name().to_string_lossy().into(), used);
-            }
-        }
-        self.cpu_by_thread.values().sum()
+        self.usage.cpu_ns()
     }
 
-    /// Resident memory now and at its peak, MiB.
+    /// See [`Usage::memory_mib`].
     pub(crate) fn memory_mib(&self) -> Memory {
-        let status = fs::read_to_string(format!("/proc/{}/status", self.child.id())).unwrap_or_default();
-        Memory { now: field_mib(&status, "VmRSS:"), peak: field_mib(&status, "VmHWM:") }
+        self.usage.memory_mib()
     }
 
     /// Ends it as a service manager would, by force after ten seconds.
@@ -137,6 +128,39 @@ impl Drop for Process {
             let _ = self.child.kill();
             let _ = self.child.wait();
         }
+    }
+}
+
+/// What a process uses of the machine.
+#[derive(Debug)]
+pub(crate) struct Usage {
+    pid: u32,
+    cpu_by_thread: HashMap<String, u64>,
+}
+
+impl Usage {
+    /// Of any process of this machine.
+    pub(crate) fn of(pid: u32) -> Usage {
+        Usage { pid, cpu_by_thread: HashMap::new() }
+    }
+
+    /// CPU time used so far by all threads, nanoseconds. Threads that have ended count with what they
+    /// had at the last call.
+    pub(crate) fn cpu_ns(&mut self) -> u64 {
+        let tasks = fs::read_dir(format!("/proc/{}/task", self.pid));
+        for task in tasks.into_iter().flatten().flatten() {
+            let used = fs::read_to_string(task.path().join("schedstat")).ok();
+            if let Some(used) = used.and_then(|text| text.split(' ').next()?.parse().ok()) {
+                self.cpu_by_thread.insert(task.file_name().to_string_lossy().into(), used);
+            }
+        }
+        self.cpu_by_thread.values().sum()
+    }
+
+    /// Resident memory now and at its peak, MiB.
+    pub(crate) fn memory_mib(&self) -> Memory {
+        let status = fs::read_to_string(format!("/proc/{}/status", self.pid)).unwrap_or_default();
+        Memory { now: field_mib(&status, "VmRSS:"), peak: field_mib(&status, "VmHWM:") }
     }
 }
 

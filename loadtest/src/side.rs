@@ -65,6 +65,21 @@ impl Side {
         tables: Tables,
         pod: &Pod,
     ) -> anyhow::Result<Side> {
+        Side::start_as("standalone", programs, dir, layout, tables, pod)
+    }
+
+    /// The same with another [`Setup::command`].
+    ///
+    /// # Errors
+    /// If anything does not start.
+    pub(crate) fn start_as(
+        command: &str,
+        programs: &Programs,
+        dir: &Path,
+        layout: Layout,
+        tables: Tables,
+        pod: &Pod,
+    ) -> anyhow::Result<Side> {
         let modules = programs.module_folder(tables)?;
         std::fs::create_dir_all(dir).with_context(|| format!("cannot create {}", dir.display()))?;
         let [port, xds, admin] = envoy::free_ports()?;
@@ -72,7 +87,8 @@ impl Side {
         directory.write(Ports { listener: port, backend: pod.port })?;
         let config = directory.root().to_owned();
         let binary = programs.fleetgate.clone();
-        let setup = Setup { binary, config, state: dir.join("state"), xds, admin, tables };
+        let setup =
+            Setup { binary, command: command.into(), config, state: dir.join("state"), xds, admin, tables };
         let bootstrap = setup.bootstrap()?;
         let there = match layout.answers {
             Answers::Backend => Answer::of(pod.name, None),

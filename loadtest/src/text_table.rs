@@ -55,7 +55,8 @@ fn number(value: f64) -> String {
     }
 }
 
-fn align(rows: &[Vec<String>]) -> String {
+/// Rows in columns, flush right.
+pub(crate) fn align(rows: &[Vec<String>]) -> String {
     let width =
         |column: usize| rows.iter().filter_map(|row| row.get(column)).map(String::len).max().unwrap_or(0);
     let mut text = String::new();

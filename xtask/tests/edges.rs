@@ -43,7 +43,22 @@ const EDGES: &[(&str, &[&str])] = &[
             "link",
         ],
     ),
-    ("loadtest", &["proto", "lookup", "ingest", "store", "translate", "distribute", "needs"]),
+    (
+        "loadtest",
+        &[
+            "proto",
+            "lookup",
+            "ingest",
+            "store",
+            "translate",
+            "distribute",
+            "link",
+            "identity",
+            "rpc",
+            "join",
+            "needs",
+        ],
+    ),
     (
         "fleetgate",
         &[

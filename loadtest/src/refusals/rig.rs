@@ -44,7 +44,15 @@ impl Rig {
         fs::create_dir_all(&config).context("cannot create the directory of the configuration")?;
         write(&config, "gateway.yaml", &model::gateway([one, two], None))?;
         let binary = programs.fleetgate.clone();
-        let setup = Setup { binary, config, state: dir.join("state"), xds, admin, tables };
+        let setup = Setup {
+            binary,
+            command: "standalone".into(),
+            config,
+            state: dir.join("state"),
+            xds,
+            admin,
+            tables,
+        };
         let bootstrap = setup.bootstrap()?;
         let mut command = Command::new(&setup.binary);
         command.arg("standalone").arg("--config").arg(&setup.config).arg("--state-dir").arg(&setup.state);
