@@ -16,6 +16,8 @@ use crate::state_dir::StateDir;
 
 /// That NATS is not connected yet is no news for this long.
 const CONNECTING: Duration = Duration::from_secs(2);
+/// Refusals that are not believed: servers that have just started do not all know the account, or each other.
+const REFUSALS: usize = 10;
 const RETRY: Duration = Duration::from_millis(500);
 
 /// Runs a process of the hub until SIGTERM or ctrl-c.
@@ -124,10 +126,11 @@ async fn reach(args: &InHub, credentials: &Credentials) -> anyhow::Result<(async
         system: credentials.nats_system(&args.nats).await?,
         ..Settings::default()
     };
-    let (mut told, begun) = (None, Instant::now());
+    let (mut told, mut refusals, begun) = (None, 0, Instant::now());
     loop {
         match Streams::provision(nats.clone(), settings.clone()).await {
             Ok(streams) => return Ok((nats, streams)),
+            Err(error) if !error.is_passing() && refusals < REFUSALS => refusals += 1,
             Err(error) if !error.is_passing() => return Err(error.into()),
             Err(error) if told.as_ref() == Some(&error) || begun.elapsed() < CONNECTING => {}
             Err(error) => tracing::warn!("{}", told.insert(error)),
