@@ -155,7 +155,7 @@ async fn what_does_not_fit_is_refused() {
 }
 
 #[tokio::test]
-#[ignore = "a measurement, run by command"]
+#[ignore = "by command: a measurement"]
 async fn latency_at_a_thousand_proposals_a_second() {
     let mut fleet = Fleet::form(&THREE, 16).await;
     let leader = fleet.replica(&fleet.leader(0).await);

@@ -52,7 +52,7 @@ impl Drop for Disk {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "run by `cargo xtask chaos`"]
+#[ignore = "by command: cargo xtask chaos"]
 async fn data_dir() {
     let Some(mut chaos) = Chaos::start().await else { return };
     let damages: [fn(&Path); 2] = [|dir| fs::remove_dir_all(dir).unwrap(), halve_files];
@@ -78,7 +78,7 @@ async fn data_dir() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "run by `cargo xtask chaos`"]
+#[ignore = "by command: cargo xtask chaos"]
 async fn slow_disk() {
     let Some(mut chaos) = Chaos::start().await else { return };
     let (Some(()), Some(())) = (needs::root(), needs::system("strace")) else { return };
@@ -104,7 +104,7 @@ async fn slow_disk() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "run by `cargo xtask chaos`"]
+#[ignore = "by command: cargo xtask chaos"]
 async fn full_disk() {
     let Some(mut chaos) = Chaos::start().await else { return };
     let Some(()) = needs::root() else { return };

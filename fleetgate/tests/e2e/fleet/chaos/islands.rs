@@ -6,7 +6,7 @@ use super::{Chaos, Cluster, amount, is_island, sent};
 use crate::harness::{Program, until};
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "run by `cargo xtask chaos`"]
+#[ignore = "by command: cargo xtask chaos"]
 async fn island() {
     let Some(mut chaos) = Chaos::start().await else { return };
     for _ in 0..amount(2, 1) {
@@ -72,7 +72,7 @@ async fn proxy(cluster: &Cluster, number: u64) -> Program {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "run by `cargo xtask chaos`"]
+#[ignore = "by command: cargo xtask chaos"]
 async fn hub_gone() {
     let Some(mut chaos) = Chaos::start().await else { return };
     let Some(()) =

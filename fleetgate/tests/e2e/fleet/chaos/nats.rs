@@ -45,7 +45,7 @@ impl Chaos {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "run by `cargo xtask chaos`"]
+#[ignore = "by command: cargo xtask chaos"]
 async fn nats_leader() {
     let Some(mut chaos) = Chaos::start().await else { return };
     for _ in 0..amount(3, 1) {
@@ -59,7 +59,7 @@ async fn nats_leader() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "run by `cargo xtask chaos`"]
+#[ignore = "by command: cargo xtask chaos"]
 async fn nats_down() {
     let Some(mut chaos) = Chaos::start().await else { return };
     (0..3).for_each(|server| chaos.fleet.hub.nats.kill(server));
@@ -73,7 +73,7 @@ async fn nats_down() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "run by `cargo xtask chaos`"]
+#[ignore = "by command: cargo xtask chaos"]
 async fn stream_deleted() {
     let Some(mut chaos) = Chaos::start().await else { return };
     chaos.churn(2).await;
@@ -101,7 +101,7 @@ async fn stream_deleted() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "run by `cargo xtask chaos`"]
+#[ignore = "by command: cargo xtask chaos"]
 async fn nats_disk_lost() {
     let Some(mut chaos) = Chaos::start().await else { return };
     chaos.churn(1).await;
@@ -120,7 +120,7 @@ async fn nats_disk_lost() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "run by `cargo xtask chaos`"]
+#[ignore = "by command: cargo xtask chaos"]
 async fn deliveries() {
     let Some(mut chaos) = Chaos::start().await else { return };
     let nats = chaos.fleet.as_agent("west").nats(&chaos.fleet.hub.nats.urls()).await.unwrap();

@@ -30,7 +30,7 @@ async fn stop(process: &mut Process) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "run by `cargo xtask chaos`"]
+#[ignore = "by command: cargo xtask chaos"]
 async fn kill_translators() {
     let Some(mut chaos) = Chaos::start().await else { return };
     kill_in_turn(&mut chaos, |hub| &mut hub.translators).await;
@@ -38,7 +38,7 @@ async fn kill_translators() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "run by `cargo xtask chaos`"]
+#[ignore = "by command: cargo xtask chaos"]
 async fn kill_distributors() {
     let Some(mut chaos) = Chaos::start().await else { return };
     kill_in_turn(&mut chaos, |hub| &mut hub.distributors).await;
@@ -46,7 +46,7 @@ async fn kill_distributors() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "run by `cargo xtask chaos`"]
+#[ignore = "by command: cargo xtask chaos"]
 async fn kill_agents() {
     let Some(mut chaos) = Chaos::start().await else { return };
     for round in 0..amount(4, 2) as usize {
@@ -65,7 +65,7 @@ async fn kill_agents() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "run by `cargo xtask chaos`"]
+#[ignore = "by command: cargo xtask chaos"]
 async fn raft_leader() {
     let Some(mut chaos) = Chaos::start().await else { return };
     for _ in 0..amount(6, 2) {
@@ -86,7 +86,7 @@ async fn raft_leader() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "run by `cargo xtask chaos`"]
+#[ignore = "by command: cargo xtask chaos"]
 async fn paused_translator() {
     let Some(mut chaos) = Chaos::start().await else { return };
     let (epoch, (owner, _)) = (chaos.partition().await["epoch"].as_u64(), chaos.owner_and_leader().await);
@@ -104,7 +104,7 @@ async fn paused_translator() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "run by `cargo xtask chaos`"]
+#[ignore = "by command: cargo xtask chaos"]
 async fn membership() {
     let Some(mut chaos) = Chaos::start().await else { return };
     chaos.fleet.hub.add_distributors(2).unwrap();
@@ -125,7 +125,7 @@ async fn membership() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "run by `cargo xtask chaos`"]
+#[ignore = "by command: cargo xtask chaos"]
 async fn upgrade() {
     let Some(mut chaos) = Chaos::start().await else { return };
     let build =
@@ -152,7 +152,7 @@ async fn upgrade() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "run by `cargo xtask chaos`"]
+#[ignore = "by command: cargo xtask chaos"]
 async fn clock_skew() {
     let Some(mut chaos) = Chaos::start().await else { return };
     let Some(()) = needs::system("faketime") else { return };
